@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.machine.HardwareConfig;
+import io.stoker.agent.machine.PowerConfig;
 import io.stoker.testing.machine.TestMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,8 @@ abstract class OnMachines {
     OptionalInt expectedPorts = OptionalInt.empty();
     List<String> excluded = List.of();
     String resetCommand = "";
+    List<String> rdmaPorts = List.of();
+    boolean integratedGpus;
 
     DescribedNode start(String... answers) throws IOException {
         stop();
@@ -36,7 +39,11 @@ abstract class OnMachines {
                                 expectedPorts,
                                 excluded,
                                 resetCommand,
-                                false),
+                                false,
+                                rdmaPorts,
+                                integratedGpus,
+                                PowerConfig.OFF,
+                                ""),
                         now);
         return node;
     }

@@ -1,5 +1,6 @@
 package io.stoker.agent.gpu;
 
+import io.stoker.agent.machine.HardwareConfig;
 import io.stoker.agent.machine.KernelFiles;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.LoggerFactory;
 
 /// AMD's GPUs, as the topology of the kernel's compute driver (KFD) lists them. Each partition of
 /// an MI300 is a GPU.
@@ -22,15 +24,17 @@ final class AmdDriver implements GpuDriver {
     /// The graphics of a processor reserve no more memory than this.
     private static final long MAX_INTEGRATED_MIB = 4_096;
 
-    /// By PCI device id, for virtual machines, which cannot read the product's name.
-    private static final Map<Long, String> MODELS =
-            Map.of(
-                    0x738cL, "MI100", 0x740fL, "MI210", 0x740cL, "MI250", 0x7408L, "MI250X",
-                    0x74a0L, "MI300A", 0x74a1L, "MI300X", 0x74b5L, "MI300X", 0x74a5L, "MI325X");
+    /// The graphics of a Ryzen AI Max are made for computing in main memory.
+    private static final String RYZEN_AI_MAX = "GFX1151";
 
     private record Entry(Path folder, Map<String, Long> values, int index) {
         long get(String key) {
             return values.getOrDefault(key, 0L);
+        }
+
+        String architecture() {
+            long version = get("gfx_target_version");
+            return "GFX%d%X%X".formatted(version / 10_000, version / 100 % 100, version % 100);
         }
 
         /// The function's bits of the location hold the number of the partition.
@@ -43,9 +47,17 @@ final class AmdDriver implements GpuDriver {
 
     private final Path root;
     private final Set<Long> modelsWithId = new HashSet<>();
+    private final Set<String> leftOut = new HashSet<>();
+    private final boolean integratedGpus;
+    private final AmdNames names;
+    private final List<GpuSpec> known;
 
-    AmdDriver(Path root) {
-        this.root = root;
+    /// @param known the GPUs that earlier agents offered
+    AmdDriver(HardwareConfig config, List<GpuSpec> known) {
+        this.root = config.root();
+        this.integratedGpus = config.integratedGpus();
+        this.names = new AmdNames(root);
+        this.known = known;
     }
 
     static boolean owns(GpuSpec gpu) {
@@ -83,7 +95,7 @@ final class AmdDriver implements GpuDriver {
             long memoryMib = memoryMib(entry, parts);
             if (memoryMib == 0) {
                 unreadable.add(sysfs(parts.getFirst()).resolve("mem_info_vram_total"));
-            } else if (memoryMib > MAX_INTEGRATED_MIB) {
+            } else if (offered(entry, memoryMib)) {
                 gpus.add(Optional.of(describe(entry, parts, memoryMib)));
             }
         }
@@ -98,6 +110,19 @@ final class AmdDriver implements GpuDriver {
         return gpus.isEmpty()
                 ? Listing.failed(why, Presence.ABSENT)
                 : Listing.of(gpus, GpuStatus.unknown(why));
+    }
+
+    private boolean offered(Entry entry, long memoryMib) {
+        boolean offered = integratedGpus || memoryMib > MAX_INTEGRATED_MIB;
+        if (!offered && leftOut.add(entry.pci())) {
+            LoggerFactory.getLogger(AmdDriver.class)
+                    .warn(
+                            "the AMD GPU {} at {} has only {} MiB of its own; to offer it, set integratedGpus to true",
+                            entry.architecture(),
+                            entry.pci(),
+                            memoryMib);
+        }
+        return offered;
     }
 
     /// Old kernels have no `unique_id`. Where a model has shown one, a file without it is cut off.
@@ -134,21 +159,18 @@ final class AmdDriver implements GpuDriver {
         // With little memory of its own, a processor's graphics report main memory as their bank.
         boolean integrated =
                 card >> 20 > 0 && card >> 20 <= MAX_INTEGRATED_MIB && entry.get("hive_id") == 0;
-        return Math.max(0, (bank == null || integrated ? card / parts.size() : bank) >> 20);
+        if (integrated && entry.architecture().equals(RYZEN_AI_MAX)) {
+            return KernelFiles.number(sysfs(entry).resolve("mem_info_gtt_total"))
+                            .orElse(bank == null ? card : bank)
+                    >> 20;
+        }
+        return Math.max(
+                0,
+                (bank == null || integrated && !integratedGpus ? card / parts.size() : bank) >> 20);
     }
 
     private Listed describe(Entry entry, List<Entry> parts, long memoryMib) {
         Path sysfs = sysfs(parts.getFirst());
-        String name = String.join(" ", KernelFiles.lines(sysfs.resolve("product_name"))).strip();
-        if (!name.matches(".*\\d.*")) {
-            long version = entry.get("gfx_target_version");
-            name =
-                    MODELS.getOrDefault(
-                            entry.get("device_id"),
-                            "GFX%d%X%X"
-                                    .formatted(
-                                            version / 10_000, version / 100 % 100, version % 100));
-        }
         String mode = KernelFiles.text(sysfs.resolve("current_compute_partition"));
         boolean named = mode.matches("[DTQC]PX");
         long part = Math.max(entry.get("location_id") & 7, parts.indexOf(entry));
@@ -156,6 +178,15 @@ final class AmdDriver implements GpuDriver {
                 named || parts.size() > 1 || entry.get("unique_id") == 0
                         ? PREFIX + entry.pci() + "-" + part
                         : "GPU-%016x".formatted(entry.get("unique_id"));
+        // Waiting jobs, quotas and prices may name the type that the card has had.
+        boolean keepsType =
+                known.stream()
+                        .anyMatch(old ->
+                                old.uuid().equals(uuid) && old.type().equals(entry.architecture()));
+        String name =
+                names.of(entry.get("device_id"), sysfs)
+                        .filter(_ -> !keepsType)
+                        .orElse(entry.architecture());
         GpuSpec spec =
                 new GpuSpec(uuid, GpuNames.shortName(name), memoryMib, false)
                         .withVariant(named ? mode : GpuNames.variant(name));
@@ -168,6 +199,12 @@ final class AmdDriver implements GpuDriver {
                         -1,
                         entry.index());
         return new AmdGpu(
-                device, name, entry.get("hive_id"), parts.size(), sysfs, root.resolve("dev"));
+                device,
+                name,
+                entry.architecture(),
+                entry.get("hive_id"),
+                parts.size(),
+                sysfs,
+                root.resolve("dev"));
     }
 }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 final class AmdGpu implements GpuDriver.Listed {
     private final GpuDevice device;
     private final String name;
+    private final String architecture;
     private final long hive;
     private final int partitions;
     private final Path sysfs;
@@ -31,9 +32,17 @@ final class AmdGpu implements GpuDriver.Listed {
 
     /// @param hive the id of the GPUs that xGMI joins; 0 for none
     /// @param partitions how many GPUs the card is divided into
-    AmdGpu(GpuDevice device, String name, long hive, int partitions, Path sysfs, Path dev) {
+    AmdGpu(
+            GpuDevice device,
+            String name,
+            String architecture,
+            long hive,
+            int partitions,
+            Path sysfs,
+            Path dev) {
         this.device = device;
         this.name = name;
+        this.architecture = architecture;
         this.hive = hive;
         this.partitions = partitions;
         this.sysfs = sysfs;
@@ -107,6 +116,11 @@ final class AmdGpu implements GpuDriver.Listed {
     @Override
     public GpuDevice description() {
         return device;
+    }
+
+    @Override
+    public String architecture() {
+        return architecture;
     }
 
     /// An MI300 has no edge temperature, which is the first, and no average power.

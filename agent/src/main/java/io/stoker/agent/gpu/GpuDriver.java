@@ -35,6 +35,11 @@ interface GpuDriver extends AutoCloseable {
             return List.of();
         }
 
+        /// {@return a name such as `GFX1100`; empty for none}
+        default String architecture() {
+            return "";
+        }
+
         default Map<String, Long> migInstances() {
             return Map.of();
         }

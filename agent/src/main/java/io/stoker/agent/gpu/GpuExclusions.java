@@ -29,7 +29,7 @@ final class GpuExclusions {
             int index = i;
             boolean out =
                     gpus.get(i)
-                            .map(gpu -> excludes(gpu.description()))
+                            .map(this::excludes)
                             .orElseGet(() ->
                                     names.contains(Integer.toString(index))
                                             || devices().stream()
@@ -41,9 +41,11 @@ final class GpuExclusions {
         return offered;
     }
 
-    private boolean excludes(GpuDevice gpu) {
+    private boolean excludes(Listed listed) {
+        GpuDevice gpu = listed.description();
         for (String name : names) {
             if (means(name, gpu.spec())
+                    || name.equalsIgnoreCase(listed.architecture())
                     || name.equals(Integer.toString(gpu.driverIndex()))
                             && !matched.contains(name)) {
                 matched.add(name);

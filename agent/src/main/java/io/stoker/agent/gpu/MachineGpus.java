@@ -52,12 +52,12 @@ final class MachineGpus implements Gpus {
     /// @param slots the file that keeps each GPU's index
     MachineGpus(String library, Virtual virtual, HardwareConfig config, Optional<Path> slots) {
         this.nvidia = new NvidiaDriver(library, config.root());
-        this.amd = new AmdDriver(config.root());
         this.virtual = virtual;
         this.config = config;
         this.slots = slots;
         this.exclusions = new GpuExclusions(config.excludedGpus());
         this.known = slots.map(GpuSlots::read).orElse(List.of());
+        this.amd = new AmdDriver(config, known);
         this.inventory =
                 GpuInventory.of(known.stream().map(gpu -> unlisted(gpu, List.of())).toList());
     }

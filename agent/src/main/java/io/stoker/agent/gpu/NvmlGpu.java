@@ -52,6 +52,7 @@ final class NvmlGpu implements GpuDriver.Listed {
     private long computeMode;
     private long pcieLanes;
     private boolean hasLinkQuery;
+    private boolean hasNvlink;
     private boolean noFabricManager;
     private String unreachable = "";
     private long recovery;
@@ -249,6 +250,11 @@ final class NvmlGpu implements GpuDriver.Listed {
     private void readReadiness() {
         boolean waited = awaitsFabric();
         fabric = nvml.fabric(device);
+        hasNvlink |= fabric.filter(Fabric::exists).isPresent();
+        // Under WSL2, a query that a card does not support may fail with any code.
+        if (fabric.isEmpty() && (!hasNvlink || description.spec().type().matches("[RG]TX.*"))) {
+            fabric = Optional.of(Fabric.NONE);
+        }
         computeMode = nvml.computeMode(device).orElse(computeMode);
         processes = nvml.processes(device);
         if (waited) {
@@ -301,6 +307,7 @@ final class NvmlGpu implements GpuDriver.Listed {
             OptionalLong state = nvml.linkState(device, link);
             hasLinkQuery = nvml.lastCode() != ReturnCodes.FUNCTION_NOT_FOUND;
             if (state.isPresent()) {
+                hasNvlink = true;
                 up += state.getAsLong() == 0 ? 0 : 1;
                 errors += number(nvml.linkErrors(device, link));
             } else if (!ReturnCodes.unsupported(nvml.lastCode())

@@ -1,6 +1,5 @@
 package io.stoker.agent.machine;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
@@ -16,7 +15,6 @@ import java.util.OptionalInt;
 /// @param rdmaPorts the devices or ports that carry jobs' traffic; empty to find them
 /// @param integratedGpus whether the graphics of every AMD processor are offered
 /// @param shapeInterface where workers' sending is limited; empty for nowhere
-@RecordBuilder
 public record HardwareConfig(
         Path root,
         OptionalInt expectedGpus,

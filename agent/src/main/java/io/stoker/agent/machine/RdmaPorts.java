@@ -1,6 +1,9 @@
 package io.stoker.agent.machine;
 
+import io.stoker.model.edge.SmallFile;
 import io.stoker.model.health.Finding;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +24,8 @@ public final class RdmaPorts {
             List.of("link_downed", "symbol_error", "port_rcv_errors");
     private static final long ERRORS_MILLIS = 6 * 3_600_000L;
     private static final int MIN_PEERS = 3;
+    private static final int LANES = 4;
+    private static final int MAX_VPD_BYTES = 32 << 10;
     private static final Pattern RATE = Pattern.compile("(\\d{1,5})(\\.\\d+)? Gb/sec.*");
 
     /// @param down how many ports that gangs need are down, slow or missing
@@ -35,6 +40,7 @@ public final class RdmaPorts {
 
     private final HardwareConfig config;
     private final Baseline baseline;
+    private final Map<Path, Boolean> bridges = new HashMap<>();
     private final Map<String, Long> counts = new HashMap<>();
     private final Map<String, Long> roseAt = new TreeMap<>();
 
@@ -45,17 +51,14 @@ public final class RdmaPorts {
 
     public Verdict read(long now) {
         Map<String, Port> ports = scan();
-        // NCCL uses one kind of link; an Ethernet port beside InfiniBand serves storage or logins.
-        String kind = baseline.keys(INFINIBAND).isEmpty() ? OTHER : INFINIBAND;
+        List<String> names = config.rdmaPorts().isEmpty() ? guessed(ports) : named(ports);
         List<String> lost = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         List<Port> used =
-                baseline.keys(kind).stream()
-                        .flatMap(name -> Stream.ofNullable(ports.get(name)))
-                        .toList();
-        for (String name : baseline.keys(kind)) {
+                names.stream().flatMap(name -> Stream.ofNullable(ports.get(name))).toList();
+        for (String name : names) {
             Port port = ports.get(name);
-            String problem = port == null ? "is gone" : problem(port, baseline.get(kind + name));
+            String problem = port == null ? absence(name) : problem(port, bestGbps(name));
             if (port == null || !problem.isEmpty()) {
                 lost.add("port " + name + " " + problem);
             } else if (slowerThanPeers(port, used)) {
@@ -64,18 +67,17 @@ public final class RdmaPorts {
                                 .formatted(name, port.gbps()));
             }
         }
-        int sound = baseline.keys(kind).size() - lost.size();
+        int sound = names.size() - lost.size();
         int down = Math.max(0, config.expectedPorts().orElse(sound + lost.size()) - sound);
         if (down > 0) {
             notes.addAll(lost);
             notes.add(
-                    "%d of %d RDMA ports work, so no gang of several nodes starts here; repair them, or set expectedPorts"
+                    "%d of %d RDMA ports work, so no gang of several nodes starts here; repair them, or set expectedPorts or rdmaPorts"
                             .formatted(sound, sound + down));
         }
         ports.forEach((name, port) -> {
             count(now, name, port);
-            if (!port.state().matches("\\d: (DOWN|ACTIVE|ACTIVE_DEFER)")
-                    && baseline.get(kind + name) == 0) {
+            if (!port.state().matches("\\d: (DOWN|ACTIVE|ACTIVE_DEFER)") && !names.contains(name)) {
                 notes.add("port " + name + " " + problem(port, 0));
             }
         });
@@ -88,15 +90,91 @@ public final class RdmaPorts {
                         .toList());
     }
 
+    /// NCCL uses one kind of link. That is InfiniBand, unless the other kind has far more
+    /// bandwidth; the rest serves storage or logins.
+    private List<String> guessed(Map<String, Port> ports) {
+        List<String> all =
+                baseline.keys(totalGbps(OTHER) > 2 * totalGbps(INFINIBAND) ? OTHER : INFINIBAND);
+        List<String> fast =
+                all.stream()
+                        .filter(name ->
+                                all.stream().noneMatch(other -> slowerModel(name, other, ports)))
+                        .toList();
+        return fast.size() < config.expectedPorts().orElse(0) ? all : fast;
+    }
+
+    /// A slow port of the same model is a bad link. Without a model, the rate must be less than
+    /// lost lanes explain.
+    private boolean slowerModel(String name, String other, Map<String, Port> ports) {
+        return ports.get(name) instanceof Port slow
+                && ports.get(other) instanceof Port fast
+                && (slow.model().isEmpty()
+                        ? bestGbps(name) * LANES < bestGbps(other)
+                        : !slow.model().equals(fast.model())
+                                && bestGbps(name) * LANES <= bestGbps(other));
+    }
+
+    private List<String> named(Map<String, Port> ports) {
+        return Stream.concat(
+                        ports.keySet().stream(),
+                        config.rdmaPorts().stream()
+                                .filter(given ->
+                                        ports.keySet().stream()
+                                                .noneMatch(name -> means(given, name))))
+                .distinct()
+                .toList();
+    }
+
+    /// `NCCL_IB_HCA` writes a colon before the port.
+    private static boolean means(String given, String name) {
+        return name.equals(given.replace(':', '/')) || name.startsWith(given + "/");
+    }
+
+    private String absence(String name) {
+        return config.rdmaPorts().contains(name)
+                ? "of rdmaPorts is not in /sys/class/infiniband"
+                : "is gone";
+    }
+
+    private long totalGbps(String kind) {
+        return baseline.keys(kind).stream().mapToLong(name -> baseline.get(kind + name)).sum();
+    }
+
+    private long bestGbps(String name) {
+        return Math.max(baseline.get(INFINIBAND + name), baseline.get(OTHER + name));
+    }
+
+    private boolean watched(Path device, String name) {
+        if (!config.rdmaPorts().isEmpty()) {
+            return config.rdmaPorts().stream().anyMatch(given -> means(given, name));
+        }
+        // Virtual functions come and go with the containers that own them.
+        return !Files.exists(device.resolve("device/physfn"))
+                && !bridges.computeIfAbsent(device, RdmaPorts::managesNvSwitches);
+    }
+
+    /// HGX B200 and B300 boards have such devices. The file is binary, slow, and for root only.
+    private static boolean managesNvSwitches(Path device) {
+        try {
+            return new String(
+                            SmallFile.bytes(device.resolve("device/vpd"), MAX_VPD_BYTES),
+                            StandardCharsets.ISO_8859_1)
+                    .contains("SMDL=SW_MNG");
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     private Map<String, Port> scan() {
         Map<String, Port> ports = new TreeMap<>();
         for (Path device : KernelFiles.list(config.root().resolve("sys/class/infiniband"), "*")) {
-            // Virtual functions come and go with the containers that own them.
-            if (Files.exists(device.resolve("device/physfn"))) {
-                continue;
-            }
             for (Path folder : KernelFiles.list(device.resolve("ports"), "*")) {
                 String name = Baseline.word(device.getFileName() + "/" + folder.getFileName());
+                if (!watched(device, name)) {
+                    baseline.put(INFINIBAND + name, 0);
+                    baseline.put(OTHER + name, 0);
+                    continue;
+                }
                 Matcher rate = RATE.matcher(KernelFiles.text(folder.resolve("rate")));
                 Port port =
                         new Port(
