@@ -5,6 +5,7 @@ import io.stoker.agent.cgroup.CorePinning;
 import io.stoker.agent.cgroup.CoreTopology;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.LatePinning;
+import io.stoker.agent.cgroup.Shaped;
 import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.device.MpsDaemons;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /// This machine, made ready for workers.
@@ -47,7 +49,12 @@ record PreparedHost(
                 .ifPresent(folder -> variables.putIfAbsent(mps, folder));
         Map<String, String> ofOperator = new HashMap<>(inherited);
         ofOperator.putAll(variables);
-        Cgroups cgroups = cgroups(config, directory, gpus);
+        Cgroups cgroups =
+                Shaped.over(
+                        cgroups(config, directory, gpus),
+                        config.hardware().shapeInterface(),
+                        "stoker-" + directory.token(),
+                        directory.path().resolve("shaping"));
         NodeDevices devices =
                 new NodeDevices(
                         new DriverFiles(config.hardware().root()),
@@ -125,7 +132,7 @@ record PreparedHost(
         return new InForce(
                 status.devices() ? limits : limits.without(Isolation.Held.DEVICES),
                 status.memory() ? config.gpuSharing() : io.stoker.model.Isolation.NONE,
-                status.problems().stream()
+                Stream.concat(status.problems().stream(), cgroups.refresh().stream())
                         .map(why -> new Finding(Finding.NODE, "", Finding.Kind.CONFIGURATION, why))
                         .toList());
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The control groups of one worker: one directory under version 2, one per controller under
 /// version 1.
@@ -14,7 +15,13 @@ import java.util.Optional;
 /// @param oomCounter file with a line `oom_kill N`; empty when memory is not limited here
 /// @param containerGroup group for a container of this worker, from the top of the tree; empty
 ///   where an engine finds the right place by itself
-public record Cell(List<Path> directories, Optional<Path> oomCounter, String containerGroup) {
+/// @param trafficGroup the group of version 2 by which its packets are known; on a hybrid host it
+///   is none of `directories`
+public record Cell(
+        List<Path> directories,
+        Optional<Path> oomCounter,
+        String containerGroup,
+        Optional<Path> trafficGroup) {
 
     /// A worker without limits.
     public static final Cell NONE = new Cell(List.of(), Optional.empty(), "");
@@ -25,9 +32,21 @@ public record Cell(List<Path> directories, Optional<Path> oomCounter, String con
         directories = List.copyOf(directories);
     }
 
+    public Cell(List<Path> directories, Optional<Path> oomCounter, String containerGroup) {
+        this(directories, oomCounter, containerGroup, Optional.empty());
+    }
+
+    Cell withTrafficGroup(Optional<Path> group) {
+        return new Cell(directories, oomCounter, containerGroup, group);
+    }
+
+    private List<Path> groups() {
+        return Stream.concat(directories.stream(), trafficGroup.stream()).distinct().toList();
+    }
+
     /// {@return the files a process writes its number into to join}
     public List<Path> joins() {
-        return directories.stream()
+        return groups().stream()
                 .map(group -> hasLeaf(group) ? group.resolve(ENGINE_LEAF) : group)
                 .map(group -> group.resolve("cgroup.procs"))
                 .toList();
@@ -41,6 +60,25 @@ public record Cell(List<Path> directories, Optional<Path> oomCounter, String con
         }
     }
 
+    /// {@return the engine's command, so that its container stays in the [#trafficGroup]} On a
+    /// hybrid host, runc moves it to the top of version 2 if it sees that tree.
+    public List<String> keepingContainer(List<String> engine) {
+        if (groups().equals(directories)) {
+            return engine;
+        }
+        String hide = "umount -l /sys/fs/cgroup/unified; exec \"$@\"";
+        return Stream.concat(
+                        Stream.of(
+                                "/usr/bin/unshare",
+                                "--mount",
+                                "/bin/sh",
+                                "-c",
+                                hide,
+                                "stoker-engine"),
+                        engine.stream())
+                .toList();
+    }
+
     private boolean hasLeaf(Path group) {
         return !containerGroup.isEmpty() && Files.isDirectory(group.resolve(ENGINE_LEAF));
     }
@@ -48,7 +86,9 @@ public record Cell(List<Path> directories, Optional<Path> oomCounter, String con
     Cell with(Path group) {
         List<Path> all = new ArrayList<>(directories);
         all.add(group);
-        return directories.contains(group) ? this : new Cell(all, oomCounter, containerGroup);
+        return directories.contains(group)
+                ? this
+                : new Cell(all, oomCounter, containerGroup, trafficGroup);
     }
 
     /// {@return whether the kernel killed a process of this worker for the memory it used}
@@ -140,7 +180,7 @@ public record Cell(List<Path> directories, Optional<Path> oomCounter, String con
     /// @return whether they are gone; a group with a dying process in it cannot be removed yet
     public boolean remove() {
         boolean gone = true;
-        for (Path directory : directories) {
+        for (Path directory : groups()) {
             try {
                 if (Files.exists(directory)) {
                     Cgroups.removeGroup(directory);

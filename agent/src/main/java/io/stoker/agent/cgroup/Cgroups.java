@@ -14,7 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /// The host's control groups, as far as this process may use them. Chosen once at start: version 2
 /// where it has the memory controller, else version 1, else none, with a note that says why.
-public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePinning, Cgroups.None {
+public sealed interface Cgroups
+        permits Version1, Version2, CorePinning, LatePinning, Shaped, Cgroups.None {
 
     /// How often groups are tried that cannot be removed yet.
     int REMOVE_ATTEMPTS = 5;
@@ -50,6 +51,13 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePin
 
     /// Lets a pinned worker run on enough CPUs for a higher limit.
     default void growCores(String name, int cpuMilli) throws IOException {}
+
+    /// Renews limits that others can remove.
+    ///
+    /// @return why one is not in force
+    default Optional<String> refresh() {
+        return Optional.empty();
+    }
 
     /// A worker has ended: other workers may have its cores.
     default void release(String name) {}

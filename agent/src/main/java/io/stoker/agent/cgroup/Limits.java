@@ -7,11 +7,22 @@ package io.stoker.agent.cgroup;
 /// @param processes processes and threads together, 0 for no limit
 /// @param diskRate how fast it may read and write
 /// @param gpuMask the GPUs that its cores should be near
-public record Limits(int cpuMilli, long memoryMib, int processes, DiskRate diskRate, long gpuMask) {
+/// @param networkMbps how fast it may send in Mbit/s, 0 for no limit
+public record Limits(
+        int cpuMilli,
+        long memoryMib,
+        int processes,
+        DiskRate diskRate,
+        long gpuMask,
+        int networkMbps) {
     /// All that the machine has.
     public static final Limits NONE = of(0, 0);
 
     static final long PERIOD_MICROS = 100_000;
+
+    public Limits(int cpuMilli, long memoryMib, int processes, DiskRate diskRate, long gpuMask) {
+        this(cpuMilli, memoryMib, processes, diskRate, gpuMask, 0);
+    }
 
     /// {@return the CPU time in each period}
     static long quotaMicros(int cpuMilli) {
@@ -25,6 +36,10 @@ public record Limits(int cpuMilli, long memoryMib, int processes, DiskRate diskR
 
     /// {@return the same with other processes}
     public Limits withProcesses(int value) {
-        return new Limits(cpuMilli, memoryMib, value, diskRate, gpuMask);
+        return new Limits(cpuMilli, memoryMib, value, diskRate, gpuMask, networkMbps);
+    }
+
+    public Limits withNetworkMbps(int value) {
+        return new Limits(cpuMilli, memoryMib, processes, diskRate, gpuMask, value);
     }
 }

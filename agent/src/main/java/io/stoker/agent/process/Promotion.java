@@ -91,7 +91,7 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
 
         // The spare's cores and memory are the worker's.
         launch.cgroups().release(old.getFileName().toString());
-        Cell cell = launch.cgroups().create(key.directoryName(), launch.enclosure().limits(order));
+        Cell cell = launch.createCell(key, order);
         launch.devices().enforce(key, gpus);
         moveProcesses(cell);
         directory.explain("it takes over the program of a warm spare");

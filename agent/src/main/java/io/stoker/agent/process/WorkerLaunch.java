@@ -283,7 +283,7 @@ record WorkerLaunch(
                         .map(work::resolve)
                         .toList(),
                 executable);
-        Cell cell = cgroups.create(key.directoryName(), enclosure.limits(order));
+        Cell cell = createCell(key, order);
         devices.enforce(key, gpus);
         SortedMap<String, String> outside = variables;
         if (image.isPresent()) {
@@ -301,6 +301,7 @@ record WorkerLaunch(
                             folders,
                             cell,
                             gpus);
+            argv = cell.keepingContainer(argv);
         } else if (user.isPresent()) {
             outside = Handover.carrying(variables);
             argv = enclosure.confine(directory, Handover.command(work, argv));
@@ -327,6 +328,12 @@ record WorkerLaunch(
         ProcessStat shim =
                 ProcessStat.of(child.pid()).orElse(new ProcessStat(child.pid(), 0, 'X', 0, 0));
         return new LiveWorker(directory, spec, cell, shim, Optional.of(child));
+    }
+
+    Cell createCell(WorkerKey key, Order.StartWorker order) throws IOException {
+        return cgroups.create(
+                key.directoryName(),
+                enclosure.limits(order).withNetworkMbps(order.allocation().networkMbps()));
     }
 
     private WorkerDirectory.Spec storedSpec(Order.StartWorker order) {
