@@ -28,6 +28,7 @@ import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.slurm.SlurmDesk;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.agent.tunnel.TunnelDesk;
+import io.stoker.agent.use.UseReports;
 import io.stoker.agent.work.InsideWorkers;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.EndedFolders;
@@ -119,8 +120,6 @@ public final class Agent implements AutoCloseable {
         this.host = PreparedHost.of(config, directory, gpus, api);
         this.cgroups = host.cgroups();
 
-        this.vitals = new Vitals(gpus, config, host, this::idle, this::tell);
-        this.tests = new NodeTestRunner(config, vitals, running::isEmpty, this::say);
         WorkerListener listener = new Ears();
         this.pulls = host.pulls(config, directories);
         this.processes =
@@ -132,6 +131,15 @@ public final class Agent implements AutoCloseable {
                         new ProcessWorkers.ContainerSources(pulls, host.devices()),
                         listener,
                         timer);
+        var use =
+                new UseReports(
+                        gpus,
+                        config.hardware().power(),
+                        directory.path(),
+                        config.heartbeatMillis(),
+                        processes);
+        this.vitals = new Vitals(gpus, config, host, use, this::running, this::idle, this::tell);
+        this.tests = new NodeTestRunner(config, vitals, running::isEmpty, this::say);
         this.slurm =
                 new SlurmDesk(
                         processes,
@@ -142,6 +150,7 @@ public final class Agent implements AutoCloseable {
         this.tunnels =
                 new TunnelDesk(
                         processes.access(),
+                        use.meters(),
                         timer,
                         key ->
                                 tell(
@@ -221,6 +230,7 @@ public final class Agent implements AutoCloseable {
         Predecessor left = inheritance.take(directory.path(), lease.state());
         running.addAll(left.running().keySet());
         lease.adopt(left);
+        use.meters().adopt(running);
         var stalls = new Stalls(directory.path(), disk::busyMillis);
         this.loop =
                 new AgentLoop(

@@ -84,7 +84,8 @@ final class Launches {
         PendingStart start = starts.begin(key, () -> leaseEndsAt.applyAsLong(key));
         processes.spares().ordered(order);
         CompletableFuture<?> devices = processes.devices().ordered(key, order);
-        devices.thenCompose(_ -> prolog(start, own))
+        CompletableFuture.allOf(devices, vitals.use().start(key, order))
+                .thenCompose(_ -> prolog(start, own))
                 .thenAccept(failure -> {
                     Optional<String> obstacle = vitals.obstacle(order.allocation());
                     if (failure.isPresent()) {
@@ -185,6 +186,7 @@ final class Launches {
     /// Runs the epilog, and then tells the core of the end, which frees the worker's GPUs. The
     /// prolog of an aborted start finishes first.
     synchronized void ended(WorkerKey key, WorkerExit exit, Consumer<AgentInput> core) {
+        vitals.use().end(key);
         List<String> gpus = Objects.requireNonNullElse(uuids.remove(key), List.of());
         CompletableFuture<?> prolog =
                 Objects.requireNonNullElse(

@@ -3,6 +3,7 @@ package io.stoker.agent;
 import io.stoker.agent.gpu.GpuInventory;
 import io.stoker.agent.gpu.GpuStatus;
 import io.stoker.agent.health.GpuWatch;
+import io.stoker.agent.health.Outsiders;
 import io.stoker.agent.machine.Baseline;
 import io.stoker.agent.machine.Capacity;
 import io.stoker.agent.machine.PciGpu;
@@ -31,13 +32,19 @@ final class NodeDescription {
     private final PreparedHost host;
     private final RdmaPorts ports;
     private final NodeSpec fixed;
+    private final Outsiders outsiders;
     private GpuInventory inventory;
     private PreparedHost.InForce inForce;
     private RdmaPorts.Verdict network = new RdmaPorts.Verdict(0, List.of());
     private int untilRefresh;
 
     NodeDescription(
-            AgentConfig config, PreparedHost host, Baseline baseline, GpuInventory inventory) {
+            AgentConfig config,
+            PreparedHost host,
+            Baseline baseline,
+            GpuInventory inventory,
+            Outsiders outsiders) {
+        this.outsiders = outsiders;
         this.config = config;
         this.host = host;
         this.ports = new RdmaPorts(config.hardware(), baseline);
@@ -120,6 +127,9 @@ final class NodeDescription {
         labels.putIfAbsent("limits", inForce.limits().words().replace(' ', ','));
         if (!inventory.nvlinkDomain().isEmpty()) {
             labels.putIfAbsent(NodeHardware.NVLINK_DOMAIN, inventory.nvlinkDomain());
+        }
+        if (outsiders.mask() != 0) {
+            labels.put(NodeHardware.OUTSIDERS, NodeHardware.indexes(outsiders.mask()));
         }
         if (network.down() > 0) {
             labels.put(NodeHardware.PORTS_DOWN, Integer.toString(network.down()));

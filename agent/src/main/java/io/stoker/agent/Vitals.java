@@ -1,18 +1,21 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.AgentInput;
+import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.health.DiskCheck;
 import io.stoker.agent.health.GpuJudge;
 import io.stoker.agent.health.GpuWatch;
 import io.stoker.agent.health.HealthConfig;
+import io.stoker.agent.health.Outsiders;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.health.Uptime;
 import io.stoker.agent.kernel.KernelLog;
 import io.stoker.agent.loop.Stalls;
 import io.stoker.agent.machine.Baseline;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.agent.use.UseReports;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
@@ -27,12 +30,14 @@ import io.stoker.model.reason.NotReady;
 import io.stoker.protocol.proto.ToAgent;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +62,9 @@ final class Vitals implements AutoCloseable {
     private final Host host = new Host();
     private final Uptime uptime = new Uptime();
     private final GpuJudge judge;
+    private final Outsiders outsiders = new Outsiders();
+    private final UseReports use;
+    private final Supplier<Set<WorkerKey>> running;
     private final SiteChecks checks;
     private final DiskCheck disk;
     private final AgentConfig config;
@@ -83,6 +91,8 @@ final class Vitals implements AutoCloseable {
             Gpus gpus,
             AgentConfig config,
             PreparedHost prepared,
+            UseReports use,
+            Supplier<Set<WorkerKey>> running,
             BooleanSupplier idle,
             Consumer<AgentInput> core) {
         GpuJudge.FaultListener listener =
@@ -94,6 +104,8 @@ final class Vitals implements AutoCloseable {
         this.config = config;
         this.idle = idle;
         this.core = core;
+        this.use = use;
+        this.running = running;
         this.disk = new DiskCheck(config.dataDirectory());
         this.judge = new GpuJudge(baseline, listener);
         this.watch =
@@ -111,7 +123,8 @@ final class Vitals implements AutoCloseable {
                         config.nodeName(),
                         uptime,
                         why -> listener.failed(Finding.NODE, DrainSource.HOOK, why));
-        this.describer = new NodeDescription(config, prepared, baseline, gpus.inventory());
+        this.describer =
+                new NodeDescription(config, prepared, baseline, gpus.inventory(), outsiders);
         this.described = describer.of(uptime.millis(), watch.last());
     }
 
@@ -123,6 +136,8 @@ final class Vitals implements AutoCloseable {
                 sampler,
                 () -> {
                     watch.sample(drained, idle);
+                    use.sampled(watch.last().readings());
+                    outsiders.sample(watch.last(), heldMask());
                     followKernelLog();
                     if (!sampled.complete(true)) {
                         describe();
@@ -142,6 +157,19 @@ final class Vitals implements AutoCloseable {
         disk.sample();
         checks.start();
         Periodic.schedule(sampler, this::sampleHost, period, period, TimeUnit.MILLISECONDS);
+    }
+
+    /// A node test, or a worker from an agent before 0.4.0, may use any GPU.
+    private long heldMask() {
+        return idle.getAsBoolean()
+                ? 0
+                : running.get().isEmpty() || use.meters().missesAny(running.get())
+                        ? -1
+                        : use.meters().heldMask();
+    }
+
+    UseReports use() {
+        return use;
     }
 
     /// {@return what the next registration offers}
@@ -180,6 +208,7 @@ final class Vitals implements AutoCloseable {
     void heard(ToAgent message) {
         if (message.hasHeartbeatSeen()) {
             drained = message.getHeartbeatSeen().getDrained();
+            use.heard(message.getHeartbeatSeen());
         }
     }
 
@@ -214,7 +243,11 @@ final class Vitals implements AutoCloseable {
             source = DrainSource.NOT_READY;
         }
         return new Health(
-                Stream.concat(judge.findings().stream(), described.findings().stream())
+                Stream.of(
+                                outsiders.among(judge.findings()),
+                                described.findings().stream(),
+                                use.findings().stream())
+                        .flatMap(some -> some)
                         .distinct()
                         .toList(),
                 new NodeCheck(
@@ -314,6 +347,7 @@ final class Vitals implements AutoCloseable {
     @Override
     public void close() {
         checks.close();
+        use.close();
         sampler.shutdown();
         kernelLog.ifPresent(KernelLog::close);
         try {

@@ -20,8 +20,10 @@ import io.stoker.model.Membership;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Timeline.Fork;
+import io.stoker.model.measure.MeasuredUse;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.UseCodec;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.WorkerWaitCodec;
@@ -115,7 +117,7 @@ final class Wire {
                                     .setReport(started.report()));
             case Message.Exited exited ->
                     out.setExited(
-                            WorkerExited.newBuilder()
+                            measured(vitals.use().meters().finalTotal(exited.key()))
                                     .setJobId(exited.key().jobId())
                                     .setEpoch(exited.key().epoch())
                                     .setRank(exited.key().rank())
@@ -205,6 +207,7 @@ final class Wire {
                 .setRank(one.key().rank())
                 .setCpuMillis(one.cpuMillis())
                 .setMemoryBytes(one.memoryBytes())
+                .setCanGrow(true)
                 .build();
     }
 
@@ -239,6 +242,7 @@ final class Wire {
                         .setDiskTotalBytes(vitals.disk().totalBytes())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
                         .setMemoryUsedBytes(readings.host().memoryUsedBytes());
+        vitals.use().describe(out);
         progress.take().forEach(one -> out.addProgress(encode(one)));
         progress.joined().forEach(key -> out.addJoined(encode(key)));
         readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));
@@ -451,5 +455,10 @@ final class Wire {
                                         one.getPort(),
                                         one.getReplaces()))
                         .toList());
+    }
+
+    private static WorkerExited.Builder measured(MeasuredUse total) {
+        var exited = WorkerExited.newBuilder();
+        return total.isEmpty() ? exited : exited.setMeasured(UseCodec.encode(total));
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.agent.gpu.GpuProbe;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.health.GpuJudge;
 import io.stoker.agent.health.GpuWatch;
+import io.stoker.agent.health.Outsiders;
 import io.stoker.agent.machine.Baseline;
 import io.stoker.agent.machine.HardwareConfig;
 import io.stoker.agent.sandbox.ApiFiles;
@@ -49,7 +50,8 @@ final class DescribedNode implements AutoCloseable {
                         config,
                         PreparedHost.of(config, directory, gpus, new ApiFiles(directory.path())),
                         baseline,
-                        gpus.inventory());
+                        gpus.inventory(),
+                        new Outsiders());
         after(1);
     }
 

@@ -5,6 +5,7 @@ import io.stoker.control.decide.StateMachine;
 import io.stoker.control.failing.FailingNodeLoop;
 import io.stoker.control.health.HealthLoop;
 import io.stoker.control.health.HealthStatus;
+import io.stoker.control.idle.IdleLoop;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.CheckpointLoop;
 import io.stoker.control.loop.DispatchLoop;
@@ -73,6 +74,7 @@ public final class Brain {
     private final ServiceLoop services = new ServiceLoop(gateways);
     private final ScaleLoop scaling = new ScaleLoop();
     private final FailingNodeLoop failing = new FailingNodeLoop();
+    private final IdleLoop idle = new IdleLoop();
     private final PoolLoop pools = new PoolLoop();
     private final ReplacementLoop replacements = new ReplacementLoop();
     private final HealthLoop health = new HealthLoop(replacements.moves());
@@ -91,7 +93,7 @@ public final class Brain {
     /// @param state what to start from; the brain is its only writer from now on
     public Brain(BrainConfig config, ClusterState state) {
         this.machine = new StateMachine(state);
-        this.scheduling = new SchedulingLoop(config, replacements);
+        this.scheduling = new SchedulingLoop(config, new SchedulingLoop.InTurn(replacements, idle));
         DrainLoop drains = new DrainLoop(config, gateways);
         this.dispatch = drains.dispatch();
         this.leases = new LeaseLoop(config);
@@ -113,6 +115,7 @@ public final class Brain {
                         scaling,
                         replacements,
                         failing,
+                        idle,
                         scheduling,
                         sizes,
                         pools,
@@ -191,6 +194,16 @@ public final class Brain {
             case Input.WorkersSilent s -> {
                 if (leading) {
                     gangs.silent(now, s.nodeId(), s.workers(), state(), out);
+                }
+            }
+            case Input.WorkersIdle i -> {
+                if (leading) {
+                    idle.reported(now, i.nodeId(), i.workers(), state(), out);
+                }
+            }
+            case Input.WorkerUsed u -> {
+                if (leading) {
+                    sizes.used(now, u.worker(), u.cpuMillis(), u.memoryMib(), state(), out);
                 }
             }
             case Input.WorkersWaiting w -> dispatch.deadlines().report(w.nodeId(), w.workers());

@@ -1,5 +1,6 @@
 package io.stoker.control;
 
+import io.stoker.control.idle.IdleWorker;
 import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.ReplicaProbe;
@@ -44,6 +45,12 @@ public sealed interface Input {
 
     /// All silent workers of a node; empty when there are none, or the node is not heard. Soft.
     record WorkersSilent(int nodeId, List<SilentWorker> workers) implements Input {}
+
+    /// All idle workers of a node, when they change; empty when the node is not heard. Soft.
+    record WorkersIdle(int nodeId, List<IdleWorker> workers) implements Input {}
+
+    /// The processor time and memory of a worker that opted in for right-sizing. Soft.
+    record WorkerUsed(RunningWorker worker, long cpuMillis, long memoryMib) implements Input {}
 
     /// All workers of a node whose slow start or stop its agent is working on.
     record WorkersWaiting(int nodeId, List<RunningWorker> workers) implements Input {}

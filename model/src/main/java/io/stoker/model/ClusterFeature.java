@@ -142,6 +142,9 @@ public enum ClusterFeature {
     EXPIRED_LEASES(16),
     FAILING_NODE_DRAINS(16),
     FRAMEWORK_CHECKPOINTS(16),
+    IDLE_GPUS(16, "rules for idle GPUs"),
+    MEASURED_USE(16),
+    QUEUE_POWER_LIMITS(16),
     QUEUE_TIERS(16),
     REFUSED_STARTS(16),
     USER_INFO(16),
@@ -150,7 +153,8 @@ public enum ClusterFeature {
     SETTING_CHANGES(16),
     SILENT_PEER_FAILURES(16),
     STALL_POLICIES(16, "the policies lostAfter and privateShm"),
-    STUCK_WORKERS(16);
+    STUCK_WORKERS(16),
+    WORKER_GROWTH(16);
 
     /// The level of each release, from which a cluster may be upgraded.
     public static final List<Integer> RELEASED_LEVELS = List.of(2, 7, 14, 15);

@@ -33,6 +33,7 @@ public sealed interface Command
                 SecretCommand,
                 PriceCommand,
                 RightSizeCommand,
+                UseCommand,
                 RecoveryCommand,
                 DecommissionCommand,
                 NodeTestCommand,

@@ -52,6 +52,7 @@ public sealed interface Event
                     NodeSelectorChanged,
                     RefusedNodesChanged,
                     FailingNodesChanged,
+                    UseEvent,
                     JobScaled,
                     JobRightSized,
                     RecoveryChosen,

@@ -16,6 +16,8 @@ public record Eviction(long jobId, long epoch, Why why, long forJobId) {
         /// Its queue uses more than its share, and the share's owner wants it back.
         RECLAIM,
         /// It goes on elsewhere, so that a domain becomes free.
-        MIGRATION
+        MIGRATION,
+        /// Its GPUs are idle, and its queue takes them back.
+        IDLE
     }
 }

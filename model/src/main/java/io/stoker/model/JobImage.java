@@ -3,6 +3,7 @@ package io.stoker.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.digest.DigestText;
+import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
@@ -37,6 +38,7 @@ import java.util.Optional;
 ///   level 6 on
 /// @param releasedAt when its last hold or dependency ended before its first start; 0 for never,
 ///   and below feature level 15
+/// @param measured as far as it is booked, with that of its tasks
 @RecordBuilder
 public record JobImage(
         long id,
@@ -64,11 +66,70 @@ public record JobImage(
         long retriesSince,
         Cost cost,
         CancelSource cancelSource,
-        long releasedAt) {
+        long releasedAt,
+        MeasuredUse measured) {
     public JobImage {
         claim = List.copyOf(claim);
         attempts = List.copyOf(attempts);
         avoidNodes = List.copyOf(avoidNodes);
+    }
+
+    /// The constructor of release 0.3.0.
+    public JobImage(
+            long id,
+            JobSpec spec,
+            JobState state,
+            String heldBy,
+            long submittedAt,
+            long queuedAt,
+            long pausedUntil,
+            int retries,
+            int requeues,
+            List<AttemptImage> attempts,
+            List<Integer> avoidNodes,
+            long firstStartedAt,
+            long finishedAt,
+            Optional<Cause> cause,
+            int exitCode,
+            String message,
+            GpuTime account,
+            long keptMillis,
+            List<Allocation> claim,
+            Optional<ArrayImage> tasks,
+            Optional<Promise> promise,
+            Checkpoints checkpoints,
+            long retriesSince,
+            Cost cost,
+            CancelSource cancelSource,
+            long releasedAt) {
+        this(
+                id,
+                spec,
+                state,
+                heldBy,
+                submittedAt,
+                queuedAt,
+                pausedUntil,
+                retries,
+                requeues,
+                attempts,
+                avoidNodes,
+                firstStartedAt,
+                finishedAt,
+                cause,
+                exitCode,
+                message,
+                account,
+                keptMillis,
+                claim,
+                tasks,
+                promise,
+                checkpoints,
+                retriesSince,
+                cost,
+                cancelSource,
+                releasedAt,
+                MeasuredUse.NONE);
     }
 
     /// Derives the code from the message, as releases before 0.3.0 wrote it.
@@ -224,6 +285,7 @@ public record JobImage(
     @Override
     public String toString() {
         return new DigestText(this, JobImageBuilder.stream(this), "cost")
+                .hideIf("measured", measured.isEmpty())
                 .hideIf("cost", cost.equals(Cost.ZERO))
                 .hideIf(
                         "cancelSource",

@@ -15,6 +15,7 @@ public record PendingNotification(
     /// {@return whether users can be notified of such an event}
     public static boolean covers(Event event) {
         return event instanceof Event.JobStarted
+                || event instanceof UseEvent.JobIdle
                 || event instanceof Event.JobRequeued
                 || event instanceof Event.JobFinished;
     }
@@ -25,6 +26,10 @@ public record PendingNotification(
             return new PendingNotification(
                     index, at, end.jobId(), end.state(), end.exitCode(), end.message());
         }
+        if (event instanceof UseEvent.JobIdle idle) {
+            return new PendingNotification(
+                    index, at, idle.jobId(), JobState.RUNNING, 0, idle.warning());
+        }
         JobState state = event instanceof Event.JobStarted ? JobState.RUNNING : JobState.PENDING;
         return new PendingNotification(index, at, event.jobId(), state, 0, "");
     }
@@ -32,7 +37,7 @@ public record PendingNotification(
     /// {@return the event's name in `notify.on`}
     public String event() {
         return switch (state) {
-            case RUNNING -> "started";
+            case RUNNING -> message.isEmpty() ? "started" : "idle"; // A start has no message.
             case PENDING -> "requeued";
             case COMPLETED -> "completed";
             case CANCELLED -> "cancelled";

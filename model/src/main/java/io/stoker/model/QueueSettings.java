@@ -17,6 +17,7 @@ import static io.stoker.model.SettingUnit.SELECTOR;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.QueueLimitsBuilder;
 import io.stoker.model.feature.QueueTiers;
+import io.stoker.model.measure.IdleAction;
 import java.util.Map;
 
 /// The settings of a queue. A plan replays jobs that were accepted already, so it leaves out the
@@ -73,6 +74,7 @@ public final class QueueSettings {
         times(rows);
         jobs(rows);
         tiers(rows);
+        use(rows);
         return new SettingTable<>(new QueueSpec(JobSpec.DEFAULT_QUEUE, false), rows);
     }
 
@@ -385,5 +387,37 @@ public final class QueueSettings {
                 .feature(ClusterFeature.QUEUE_TIERS)
                 .flag("--protected true|false")
                 .help("Whether its jobs are never preempted.");
+    }
+
+    private static void use(SettingTable.Rows<QueueSpec, Draft> rows) {
+        rows.number(
+                        "idleGpusSeconds",
+                        DURATION,
+                        QueueSpec::idleGpusMillis,
+                        (d, v) -> d.queue().idleGpusMillis(v))
+                .feature(ClusterFeature.IDLE_GPUS)
+                .max(QueueSpec.MAX_WINDOW_MILLIS)
+                .flag("--idle-gpus DURATION")
+                .help("Warn a job whose GPUs are all idle this long, from 10s; or none.")
+                .experimentKey("idleGpus")
+                .label("idle GPUs");
+        rows.text(
+                        "idleAction",
+                        SettingUnit.IDLE_ACTION,
+                        q -> q.idleAction().word(),
+                        (d, v) -> d.queue().idleAction(IdleAction.of(v)))
+                .feature(ClusterFeature.IDLE_GPUS)
+                .flag("--idle-action ACTION")
+                .help(
+                        "What follows when another job waits for those GPUs: warn (default), requeue or cancel.")
+                .label("idle action");
+        rows.integer("powerWatts", COUNT, QueueSpec::powerWatts, (d, v) -> d.queue().powerWatts(v))
+                .feature(ClusterFeature.QUEUE_POWER_LIMITS)
+                .max(10_000)
+                .flag("--power WATTS")
+                .help("Power of each GPU, for jobs that set none; 0 for no default.")
+                .experimentKey("power")
+                .inPlan(false)
+                .label("watts per GPU");
     }
 }

@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.digest.DigestText;
 import io.stoker.model.feature.QueueTiers;
+import io.stoker.model.measure.IdleAction;
 
 /// A tenant's place: its share of the cluster and its limits.
 ///
@@ -32,6 +33,8 @@ import io.stoker.model.feature.QueueTiers;
 /// @param admission which jobs it accepts
 /// @param tier see [QueueTiers]; 0 for that of the queue above
 /// @param protectsJobs whether its jobs, and those of the queues below, are never preempted
+/// @param idleGpusMillis see [io.stoker.model.feature.IdleRule]; 0 for the rule of the queue above
+/// @param powerWatts the `power` of jobs that set none; 0 for that of the queue above
 @RecordBuilder
 public record QueueSpec(
         String name,
@@ -51,7 +54,10 @@ public record QueueSpec(
         QueueLimits limits,
         QueueAdmission admission,
         int tier,
-        boolean protectsJobs) {
+        boolean protectsJobs,
+        long idleGpusMillis,
+        IdleAction idleAction,
+        int powerWatts) {
 
     /// No limit on what is borrowed or lent.
     public static final long UNLIMITED = -1;
@@ -71,10 +77,18 @@ public record QueueSpec(
     /// The longest window: 366 days.
     public static final long MAX_WINDOW_MILLIS = 366L * 86_400_000;
 
+    /// A shorter time would rest on too few readings.
+    public static final long MIN_IDLE_MILLIS = 10_000;
+
     public QueueSpec {
         name = JobSpec.requireText("queue", name, 128);
         require("weight", weight, 1, MAX_WEIGHT);
         require("tier", tier, 0, QueueTiers.MAX);
+        if (idleGpusMillis != 0 && idleGpusMillis < MIN_IDLE_MILLIS) {
+            throw new IllegalArgumentException(
+                    "idleGpusSeconds: expected at least 10 s, or none, found %s s"
+                            .formatted(idleGpusMillis / 1e3));
+        }
         require("quotaGpuMilli", quotaGpuMilli, 0, MAX_GPU_MILLI);
         require("borrowGpuMilli", borrowGpuMilli, UNLIMITED, MAX_GPU_MILLI);
         require("lendGpuMilli", lendGpuMilli, UNLIMITED, MAX_GPU_MILLI);
@@ -132,7 +146,10 @@ public record QueueSpec(
                 limits,
                 admission,
                 0,
-                false);
+                false,
+                0,
+                IdleAction.WARN,
+                0);
     }
 
     /// A queue that accepts every job.
@@ -277,6 +294,7 @@ public record QueueSpec(
         return new DigestText(this, QueueSpecBuilder.stream(this), "limits")
                 .hideIf("limits", limits.equals(QueueLimits.NONE))
                 .hideIf("admission", admission.isOpen())
+                .hideIf("idleAction", idleAction == IdleAction.WARN)
                 .toString();
     }
 

@@ -70,6 +70,9 @@ public final class RequiredFeature {
                     ClusterFeature.REFUSED_STARTS;
             case Command.ReportWorkerExited c when c.agoMillis() != 0 ->
                     ClusterFeature.BACKDATED_EXITS;
+            case UseCommand.RecordUse _ -> ClusterFeature.MEASURED_USE;
+            case UseCommand.MarkIdle _ -> ClusterFeature.IDLE_GPUS;
+            case UseCommand.GrowWorker _ -> ClusterFeature.WORKER_GROWTH;
             case Command.AvoidNode _ -> ClusterFeature.FAILING_NODE_DRAINS;
             case Command.RecordUsage _ -> ClusterFeature.TOKEN_COUNTS;
             case Command.CreateToken c when c.token().scope().isKey() -> ClusterFeature.KEYS;

@@ -35,6 +35,8 @@ public enum SettingUnit {
     SELECTOR,
     /// The name of a policy; empty for the cluster's.
     POLICY,
+    /// `warn`, `requeue` or `cancel`.
+    IDLE_ACTION,
     /// Any text.
     TEXT;
 
@@ -47,7 +49,7 @@ public enum SettingUnit {
             case DOLLARS -> Long.parseLong(value) / 1e6;
             case MEMBERS, HOSTS -> value.lines().toList();
             case PRIORITY -> value.isEmpty() ? "none" : value;
-            case SELECTOR, POLICY, TEXT -> value;
+            case SELECTOR, IDLE_ACTION, POLICY, TEXT -> value;
         };
     }
 }

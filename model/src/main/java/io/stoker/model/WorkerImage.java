@@ -2,6 +2,7 @@ package io.stoker.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.digest.DigestText;
+import io.stoker.model.measure.MeasuredUse;
 import java.util.Optional;
 
 /// One worker of an attempt, as it stood when the image was taken.
@@ -16,6 +17,7 @@ import java.util.Optional;
 /// @param leftAt when it left its gang, which shrank, 0 for a member
 /// @param bookedAt when its time was booked, if its charge changed or its exit was backdated; else
 ///   0
+/// @param measured its total at the last booking, which was at `measuredAt`
 @RecordBuilder
 public record WorkerImage(
         Allocation allocation,
@@ -26,7 +28,34 @@ public record WorkerImage(
         Optional<WorkerExit> exit,
         long joinedAt,
         long leftAt,
-        long bookedAt) {
+        long bookedAt,
+        MeasuredUse measured,
+        long measuredAt) {
+
+    /// The constructor of release 0.3.0.
+    public WorkerImage(
+            Allocation allocation,
+            WorkerState state,
+            boolean holding,
+            long startedAt,
+            long exitedAt,
+            Optional<WorkerExit> exit,
+            long joinedAt,
+            long leftAt,
+            long bookedAt) {
+        this(
+                allocation,
+                state,
+                holding,
+                startedAt,
+                exitedAt,
+                exit,
+                joinedAt,
+                leftAt,
+                bookedAt,
+                MeasuredUse.NONE,
+                0);
+    }
 
     public WorkerImage(
             Allocation allocation,
@@ -47,6 +76,8 @@ public record WorkerImage(
 
     @Override
     public String toString() {
-        return new DigestText(this, WorkerImageBuilder.stream(this), "bookedAt").toString();
+        return new DigestText(this, WorkerImageBuilder.stream(this), "bookedAt")
+                .hideIf("measured", measured.isEmpty())
+                .toString();
     }
 }

@@ -17,6 +17,7 @@ import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.UseCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
@@ -257,6 +258,7 @@ public final class CommandCodec {
             case NodeTestCommand c -> NodeTestCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
             case RecoveryCommand c -> ReplacementCodec.encode(c, record);
+            case UseCommand c -> UseCodec.encode(c, record);
             case RightSizeCommand c -> RightSizeCodec.encode(c, record);
             case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
@@ -383,6 +385,7 @@ public final class CommandCodec {
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
+                case RECORD_USE, MARK_IDLE, GROW_WORKER -> UseCodec.decode(record);
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
                 case SERVICE -> ServiceCodec.decode(record.getAt(), record.getService());

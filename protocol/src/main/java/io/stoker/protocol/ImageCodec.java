@@ -70,6 +70,9 @@ final class ImageCodec {
         job.cause().ifPresent(cause -> record.setCause(RecordCodec.encode(cause)));
         job.tasks().ifPresent(tasks -> record.setTasks(ArrayCodec.encode(tasks, featureLevel)));
         job.promise().ifPresent(promise -> record.setPromise(encode(promise)));
+        if (!job.measured().isEmpty()) {
+            record.setMeasured(UseCodec.encode(job.measured()));
+        }
         if (!job.cost().equals(Cost.ZERO)) {
             record.setCost(CostCodec.encode(job.cost()));
         }
@@ -120,7 +123,8 @@ final class ImageCodec {
                 ReasonCodes.decode(
                         record.getCancelSource(),
                         legacySource(decode(record.getState()), record.getMessage())),
-                record.getReleasedAt());
+                record.getReleasedAt(),
+                UseCodec.decode(record.getMeasured()));
     }
 
     private static CancelSource legacySource(JobState state, String message) {
@@ -299,6 +303,10 @@ final class ImageCodec {
                         .setJoinedAt(worker.joinedAt())
                         .setLeftAt(worker.leftAt())
                         .setBookedAt(worker.bookedAt());
+        if (!worker.measured().isEmpty()) {
+            record.setMeasured(UseCodec.encode(worker.measured()))
+                    .setMeasuredAt(worker.measuredAt());
+        }
         worker.exit().ifPresent(exit -> record.setExit(RecordCodec.encode(exit)));
         return record.build();
     }
@@ -316,7 +324,9 @@ final class ImageCodec {
                         : Optional.empty(),
                 record.getJoinedAt(),
                 record.getLeftAt(),
-                record.getBookedAt());
+                record.getBookedAt(),
+                UseCodec.decode(record.getMeasured()),
+                record.getMeasuredAt());
     }
 
     static JobStateRecord encode(JobState state) {

@@ -42,6 +42,7 @@ import io.stoker.model.SecretCommand;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
+import io.stoker.model.UseCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.model.UserSecret;
 import io.stoker.model.WorkerExit;
@@ -55,6 +56,8 @@ import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.key.UsageLabels;
 import io.stoker.model.key.UsageRow;
+import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.measure.WorkerTotal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -283,6 +286,16 @@ final class Examples {
         all.put("SetWitnesses", new Command.SetWitnesses(AT, 5, 2, "9000/ab", List.of(1, 7)));
         all.put("AnnounceStop", new Command.AnnounceStop(AT, 5, "disk#7", 960_000));
         all.put("AvoidNode", new Command.AvoidNode(AT, 5, List.of(7L, 9L), 4, AT + 300_000));
+        all.put(
+                "RecordUse",
+                new UseCommand.RecordUse(
+                        AT,
+                        5,
+                        List.of(new WorkerTotal(7, 9, 1, new MeasuredUse(4_000, 3_000, 70)))));
+        all.put("MarkIdle", new UseCommand.MarkIdle(AT, 7, 9, true));
+        all.put(
+                "GrowWorker",
+                new UseCommand.GrowWorker(AT, new RunningWorker(7, 9, 1), 2_000, 4_096));
         all.put(
                 "ChangeSettings",
                 new ChangeSettings(

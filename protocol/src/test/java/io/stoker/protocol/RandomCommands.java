@@ -12,11 +12,15 @@ import io.stoker.model.Level;
 import io.stoker.model.Plan;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.Resize;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.SaveReason;
 import io.stoker.model.SecretCommand;
+import io.stoker.model.UseCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.model.UserSecret;
 import io.stoker.model.Workflow;
+import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.measure.WorkerTotal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +42,24 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(67)) {
+        return switch (draws.below(70)) {
+            case 69 ->
+                    new UseCommand.RecordUse(
+                            at,
+                            whole(),
+                            list(
+                                    3,
+                                    () ->
+                                            new WorkerTotal(
+                                                    number(),
+                                                    number(),
+                                                    whole(),
+                                                    new MeasuredUse(
+                                                            number(), number(), number()))));
+            case 68 -> new UseCommand.MarkIdle(at, number(), number(), draws.happens(0.5));
+            case 67 ->
+                    new UseCommand.GrowWorker(
+                            at, new RunningWorker(number(), number(), whole()), whole(), number());
             case 66 ->
                     new ChangeSettings(
                             at,

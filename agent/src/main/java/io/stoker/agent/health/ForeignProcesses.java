@@ -36,7 +36,7 @@ final class ForeignProcesses {
                         .noneMatch(id -> ("\0" + read(id, "environ")).contains("\0STOKER_JOB_ID="));
     }
 
-    private static String read(long pid, String file) {
+    static String read(long pid, String file) {
         try (InputStream in = Files.newInputStream(Path.of("/proc", Long.toString(pid), file))) {
             return new String(in.readNBytes(MAX_ENVIRONMENT_BYTES), StandardCharsets.ISO_8859_1);
         } catch (IOException goneOrHidden) {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,9 @@ public final class Attachments {
 
     private static final String NOTE = "interactive";
     private static final String IDLE = "-idle";
+    private static final String GANG = "-gang";
+
+    private final Set<WorkerKey> timedOut = ConcurrentHashMap.newKeySet();
 
     private final Map<WorkerKey, Map<String, Long>> notes = new ConcurrentHashMap<>();
     private final Map<WorkerKey, Pipe> unclaimed = new ConcurrentHashMap<>();
@@ -57,8 +61,11 @@ public final class Attachments {
             variables.put("STOKER_PORT_" + name.toUpperCase(Locale.ROOT), Integer.toString(port));
             variables.putIfAbsent("PORT", Integer.toString(port));
         }
-        if (asked.idleMillis() > 0 && order.gang().rankOf(key.rank()) == 0) {
+        if (asked.idleMillis() > 0) {
             note.put(IDLE, asked.idleMillis());
+            if (order.spec().workers() > 1 || order.spec().elastic().active()) {
+                note.put(GANG, 1L);
+            }
         }
         if (!note.isEmpty()) {
             notes.put(key, note);
@@ -144,6 +151,7 @@ public final class Attachments {
         notes.getOrDefault(key, Map.of())
                 .forEach((name, value) -> ports.put(name, value.intValue()));
         ports.remove(IDLE);
+        ports.remove(GANG);
         return ports;
     }
 
@@ -153,6 +161,15 @@ public final class Attachments {
         notes.forEach((key, note) ->
                 Optional.ofNullable(note.get(IDLE)).ifPresent(millis -> limits.put(key, millis)));
         return limits;
+    }
+
+    public boolean hasPeers(WorkerKey key) {
+        return notes.getOrDefault(key, Map.of()).containsKey(GANG);
+    }
+
+    /// {@return the workers with peers that have reached their idle limit; a live set}
+    public Set<WorkerKey> timedOut() {
+        return timedOut;
     }
 
     void closeUnclaimed() {

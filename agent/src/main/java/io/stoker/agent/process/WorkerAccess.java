@@ -12,6 +12,7 @@ import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -93,6 +94,14 @@ public final class WorkerAccess {
         return workers.apply(key)
                 .filter(worker -> worker.alive() && worker.directory().stopped().isEmpty())
                 .isPresent();
+    }
+
+    /// {@return whether it runs and its `setup`, if any, is done}
+    public boolean runsProgram(WorkerKey key) {
+        return runs(key)
+                && workers.apply(key)
+                        .filter(one -> !SetupCache.unfinished(one.directory()))
+                        .isPresent();
     }
 
     /// {@return a worker's processes, also those that have left its groups}

@@ -6,6 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.WorkerAccess;
+import io.stoker.agent.use.GpuMeters;
 import io.stoker.agent.workdir.PartialInput;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
@@ -37,9 +38,12 @@ public final class TunnelDesk implements AutoCloseable {
 
     /// @param endIdle stops a worker that has been idle for too long
     public TunnelDesk(
-            WorkerAccess workers, ScheduledExecutorService timer, Consumer<WorkerKey> endIdle) {
+            WorkerAccess workers,
+            GpuMeters meters,
+            ScheduledExecutorService timer,
+            Consumer<WorkerKey> endIdle) {
         this.workers = workers;
-        this.idle = new IdleWatch(workers, endIdle);
+        this.idle = new IdleWatch(workers, meters, endIdle);
         Periodic.schedule(timer, idle::look, 1, 1, TimeUnit.SECONDS);
     }
 

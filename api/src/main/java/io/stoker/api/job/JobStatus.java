@@ -80,7 +80,8 @@ public record JobStatus(
         @Doc("when its last hold or dependency ended, before its first start") @Omitted @Timestamp
                 @Nullable String releasedAt,
         @Doc("of a running training; only for a single job") @Omitted
-                @Nullable Protection protection) {
+                @Nullable Protection protection,
+        @Doc("absent where nothing was measured") @Omitted @Nullable GpuUse gpuUse) {
 
     /// The constructor of release 0.3.0.
     public JobStatus(
@@ -161,6 +162,7 @@ public record JobStatus(
                 checkpoints,
                 progress,
                 releasedAt,
+                null,
                 null);
     }
 

@@ -1,8 +1,10 @@
 package io.stoker.api.policy;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
 import io.stoker.api.schema.Values;
+import org.jspecify.annotations.Nullable;
 
 @Doc("The power budget of a domain.")
 @SchemaName("PowerBudget")
@@ -12,7 +14,20 @@ public record PowerBudgetStatus(
         @Values({"node", "rack", "block", "row", "cluster"}) String level,
         String domain,
         long watts,
-        @Doc("the maximum that the domain draws with its present jobs") Draw drawnWatts) {
+        @Doc("the maximum that the domain draws with its present jobs") Draw drawnWatts,
+        @Doc("present while the GPUs are measured above the budget") @Omitted
+                @Nullable String warning) {
+
+    /// The constructor of release 0.3.0.
+    public PowerBudgetStatus(
+            String apiVersion,
+            String kind,
+            String level,
+            String domain,
+            long watts,
+            Draw drawnWatts) {
+        this(apiVersion, kind, level, domain, watts, drawnWatts, null);
+    }
 
     public record Draw(long real, long simulated) {}
 }

@@ -4,6 +4,7 @@ import io.stoker.api.NamedMetadata;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A queue with its quota, limits and load.")
@@ -33,7 +34,12 @@ public record Queue(
             @Doc("true if a spent budget stops jobs that declare no run time") @Omitted
                     @Nullable Boolean hardBudget,
             @Doc("a higher tier goes first; 0 for that of the queue above") int tier,
-            @Doc("whether its jobs are never preempted") boolean protected_) {
+            @Doc("whether its jobs are never preempted") boolean protected_,
+            @Doc(
+                            "how long all GPUs of a job are idle before it is warned; 0 for the rule of the queue above")
+                    double idleGpusSeconds,
+            @Values({"warn", "requeue", "cancel"}) String idleAction,
+            @Doc("of each GPU, for jobs that set no power") int powerWatts) {
 
         /// The constructor of release 0.3.0.
         public Spec(
@@ -79,7 +85,10 @@ public record Queue(
                     admission,
                     hardBudget,
                     0,
-                    false);
+                    false,
+                    0,
+                    "warn",
+                    0);
         }
 
         /// The constructor of release 0.2.0.

@@ -3,6 +3,7 @@ package io.stoker.api.policy;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Range;
 import io.stoker.api.schema.RequestBody;
+import io.stoker.api.schema.Values;
 import org.jspecify.annotations.Nullable;
 
 @Doc("Settings of a queue. Those that are left out stay as they are.")
@@ -33,7 +34,10 @@ public record QueueChange(
                         "whether a spent budget stops jobs that declare no run time; a queue's first budget does by default")
                 @Nullable Boolean hardBudget,
         @Range(min = 0, max = 65_533) @Nullable Integer tier,
-        @Nullable Boolean protected_) {
+        @Nullable Boolean protected_,
+        @Nullable Double idleGpusSeconds,
+        @Values({"warn", "requeue", "cancel"}) @Nullable String idleAction,
+        @Range(min = 0, max = 10_000) @Nullable Integer powerWatts) {
 
     /// The constructor of release 0.3.0.
     public QueueChange(
@@ -80,6 +84,9 @@ public record QueueChange(
                 maxStorageMib,
                 admission,
                 hardBudget,
+                null,
+                null,
+                null,
                 null,
                 null);
     }

@@ -12,6 +12,7 @@ import io.stoker.model.Eviction;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.StopRules;
+import io.stoker.model.feature.IdleRule;
 import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ final class PreemptionCheck implements Check {
     /// When victims were stopped, by the job that they made room for.
     private final Map<Long, Long> clearedAt = new TreeMap<>();
 
+    private final Map<Integer, List<Long>> idleOn = new TreeMap<>();
     private final Set<Long> promised = new TreeSet<>();
     private final Set<Long> excused = new TreeSet<>();
     private final List<Event.ClaimDropped> dropped = new ArrayList<>();
@@ -38,6 +40,11 @@ final class PreemptionCheck implements Check {
         if (effect instanceof Effect.Recorded result && result.refused().isEmpty()) {
             for (Eviction eviction : result.plan().evictions()) {
                 clearedAt.putIfAbsent(eviction.forJobId(), now);
+                if (eviction.why() == Eviction.Why.IDLE
+                        && idleOn.values().stream()
+                                .noneMatch(epochs -> epochs.contains(eviction.epoch()))) {
+                    throw new Violation("busy-job-stopped-as-idle: job " + eviction.jobId());
+                }
                 if (state.jobs().get(eviction.forJobId()) instanceof Job job
                         && PodJob.neverPreempts(job.spec())) {
                     throw new Violation(
@@ -49,6 +56,11 @@ final class PreemptionCheck implements Check {
 
     @Override
     public void input(long now, Input input, ClusterState state) {
+        if (input instanceof Input.WorkersIdle idle) {
+            idleOn.put(
+                    idle.nodeId(),
+                    idle.workers().stream().map(one -> one.worker().epoch()).toList());
+        }
         // Judged after the entry, whose later events may explain the drop.
         for (Event.ClaimDropped drop : dropped) {
             if (clearedAt.containsKey(drop.jobId())) {
@@ -81,7 +93,7 @@ final class PreemptionCheck implements Check {
             }
             case Event.AttemptEnded e
                     when e.cause() == Cause.PREEMPTED || e.cause() == Cause.MIGRATED -> {
-                if (!job.spec().preemption().preemptible()) {
+                if (!job.spec().preemption().preemptible() && IdleRule.warnedAt(job.spec()) == 0) {
                     throw new Violation("protected-job-stopped: " + Check.describe(job, state));
                 }
             }

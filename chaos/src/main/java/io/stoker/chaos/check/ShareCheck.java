@@ -68,7 +68,8 @@ final class ShareCheck implements Check {
     public void effect(long now, Effect effect, ClusterState state) {
         if (effect instanceof Effect.Recorded result && result.refused().isEmpty()) {
             for (Eviction eviction : result.plan().evictions()) {
-                if (state.jobs().get(eviction.jobId()) instanceof Job victim
+                if (eviction.why() != Eviction.Why.IDLE
+                        && state.jobs().get(eviction.jobId()) instanceof Job victim
                         && state.jobs().get(eviction.forJobId()) instanceof Job job
                         && (QueueTiers.isProtected(victim.spec(), state.queues()::get)
                                 || eviction.why() == Eviction.Why.PREEMPTION

@@ -104,6 +104,8 @@ final class JobSteps {
                     pods(id).ifPresent(pods -> pods.run(step));
             case "depend" -> depend(id, id(step.word(2)));
             case "measure" -> measure(id, step.number(2));
+            case "idle" -> new UseSteps(client).idle(step.number(1), step.number(2));
+            case "grow" -> workers(name).forEach(new UseSteps(client)::fill);
             case "hang" -> hang(workers(name));
             case "straggle" -> workers(name).forEach(this::straggle);
             case "out-of-memory" -> workers(name).stream().findFirst().ifPresent(this::outOfMemory);

@@ -75,6 +75,9 @@ public final class ScriptDraw {
         if (seed % 11 == 6 || seed % 11 == 9) {
             script.steps.addAll(new ShareDraw(script.draw).sweep("default"));
         }
+        if (seed % 17 == 2 || seed % 17 == 11) {
+            script.steps.addAll(new UseDraw(script.draw).steps());
+        }
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)

@@ -46,6 +46,7 @@ record SettingDraw(Choices draw) {
         return switch (row.unit()) {
             case SWITCH, BUDGET_MODE -> draw.chance(0.7);
             case COUNT, JOBS -> few;
+            case IDLE_ACTION -> draw.oneOf("warn", "requeue", "cancel");
             case GPUS, CORES, NETWORK -> 1_000 * few;
             case GPU_TIME -> 3_600_000 * few;
             case DOLLARS -> 5_000_000 * few;

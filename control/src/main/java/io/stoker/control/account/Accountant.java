@@ -10,6 +10,8 @@ public interface Accountant {
 
     void booked(Booking booking);
 
+    void measured(MeasuredBooking booking);
+
     void attemptEnded(long jobId, AttemptImage attempt);
 
     /// The job has ended, and its last worker is gone.

@@ -10,6 +10,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.ClusterFeature;
+import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;
 import io.stoker.model.ForeignUse;
@@ -23,6 +24,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.feature.QueueTiers;
+import io.stoker.model.measure.IdleAction;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Rules;
@@ -127,7 +129,7 @@ public final class ClaimDecisions {
                     || !victims.add(live)) {
                 return stale(group.jobId(), "job %d runs no more".formatted(eviction.jobId()));
             }
-            if (QueueTiers.isProtected(job.spec(), state.queues()::get)) {
+            if (isProtected(state, job, eviction)) {
                 return stale(group.jobId(), "the queue of job %d protects it".formatted(job.id()));
             }
             stop(state, job, live, eviction, events);
@@ -205,6 +207,12 @@ public final class ClaimDecisions {
         return Decision.done(events, group.jobId());
     }
 
+    private static boolean isProtected(ClusterState state, Job job, Eviction eviction) {
+        return eviction.why() == Eviction.Why.IDLE
+                ? UseDecisions.idleStop(state, job, state.lastAt()).isEmpty()
+                : QueueTiers.isProtected(job.spec(), state.queues()::get);
+    }
+
     private static Set<Long> epochs(Set<Attempt> attempts) {
         var epochs = new TreeSet<Long>();
         attempts.forEach(attempt -> epochs.add(attempt.epoch()));
@@ -218,8 +226,20 @@ public final class ClaimDecisions {
                 switch (eviction.why()) {
                     case PREEMPTION -> "stopped to make room for job %d";
                     case RECLAIM -> "stopped because job %d's queue wants its share back";
+                    case IDLE -> "stopped because its GPUs were idle, and job %d waited for them";
                     case MIGRATION -> "moved to make room for job %d";
                 };
+        if (eviction.why() == Eviction.Why.IDLE
+                && UseDecisions.idleStop(state, job, state.lastAt()).orElseThrow().action()
+                        == IdleAction.CANCEL) {
+            String why = message.formatted(eviction.forJobId());
+            events.addAll(
+                    JobDecisions.cancel(
+                                    state,
+                                    new Command.CancelJob(state.lastAt(), job.id(), "stoker", why))
+                            .events());
+            return;
+        }
         events.addAll(JobEnds.endAttempt(job, live, cause, message.formatted(eviction.forJobId())));
         events.add(
                 endsWhenStopped(state, job)

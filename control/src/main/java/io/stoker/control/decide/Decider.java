@@ -22,6 +22,7 @@ import io.stoker.model.RightSizeCommand;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.Timeline;
+import io.stoker.model.UseCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
@@ -114,6 +115,7 @@ public final class Decider {
             case DecommissionCommand.CancelDecommission c ->
                     NodeDecisions.cancelDecommission(state, c.node(), c.by());
             case RecoveryCommand c -> ReplacementDecisions.decide(state, c);
+            case UseCommand c -> UseDecisions.decide(state, c);
             case RightSizeCommand.RightSizeJob c -> ScaleDecisions.rightSize(state, c);
             case RightSizeCommand.RightSizeService c -> ServiceDecisions.rightSize(state, c);
             case PoolCommand c ->

@@ -10,13 +10,18 @@ import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
 import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
+import io.stoker.model.Role;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.WorkerRequest;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.feature.QueueTiers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// The checks of a new job that need the replicated state, for every way to submit one.
 public final class JobAdmission {
@@ -100,7 +105,35 @@ public final class JobAdmission {
 
     private static NodeSizing sized(ClusterState state, JobSpec job) {
         QueueAdmission rules = QueueChecks.rules(state, job);
-        return TaskCores.sized(state, rules.withDefaults(job), rules);
+        return TaskCores.sized(state, rules.withDefaults(withPower(state, job)), rules);
+    }
+
+    private static JobSpec withPower(ClusterState state, JobSpec job) {
+        QueueSpec queue =
+                QueueTiers.nearest(job, state.queues()::get, one -> one.powerWatts() > 0)
+                        .orElse(null);
+        if (queue == null || job.workload().standsForPods()) {
+            return job;
+        }
+        UnaryOperator<WorkerRequest> filled =
+                worker ->
+                        worker.powerWatts() > 0
+                                        || worker.gpus().count() == 0
+                                        || worker.gpus().fractional()
+                                        || worker.gpus().wantsMig()
+                                ? worker
+                                : worker.withPowerWatts(queue.powerWatts());
+        return job.toBuilder()
+                .worker(filled.apply(job.worker()))
+                .roles(
+                        job.roles().stream()
+                                .map(role ->
+                                        new Role(
+                                                role.name(),
+                                                role.workers(),
+                                                filled.apply(role.worker())))
+                                .toList())
+                .build();
     }
 
     private static Optional<Rejection> firstRefusal(

@@ -1,9 +1,12 @@
 package io.stoker.control.health;
 
+import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeFaults;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// The leader's forecasts, and how good they were since it began to lead.
 ///
@@ -46,5 +49,27 @@ public record HealthStatus(
                         NodeRisk.NO_EVIDENCE,
                         NodeFaults.none(nodeId),
                         List.of());
+    }
+
+    /// {@return the same without who uses GPUs outside Stoker, which is for operators}
+    public HealthStatus withoutOutsidersNames() {
+        UnaryOperator<Finding> hidden =
+                one ->
+                        one.kind() != Finding.Kind.FOREIGN_PROCESS
+                                ? one
+                                : new Finding(
+                                        one.gpu(),
+                                        one.uuid(),
+                                        one.kind(),
+                                        "used outside Stoker; jobs get it last");
+        var shown = new TreeMap<>(nodes);
+        shown.replaceAll((_, one) ->
+                new NodeRisk(
+                        one.at(),
+                        one.risk(),
+                        one.basis(),
+                        one.history(),
+                        one.findings().stream().map(hidden).toList()));
+        return new HealthStatus(since, background, shown, score, outcomes);
     }
 }

@@ -156,13 +156,8 @@ public final class PodMoves {
     /// again.
     private static Stream<Allocation> reserved(ClusterState state, long now, Worker worker) {
         Job job = worker.job();
-        Promises promises = state.pending().promises();
         List<Promises.Promise> all =
-                switch (state.policy().backfill()) {
-                    case "easy" -> promises.ofEasy(job.spec().realm());
-                    case "conservative" -> promises.all(job.spec().realm());
-                    default -> List.of();
-                };
+                state.pending().promises().under(state.policy().backfill(), job.spec().realm());
         long runMillis = run(state, now, worker).runMillis();
         return all.stream()
                 .filter(one -> runMillis == 0 || one.startAt() < now + runMillis)

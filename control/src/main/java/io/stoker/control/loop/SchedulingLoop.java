@@ -41,6 +41,25 @@ public final class SchedulingLoop implements Loop {
         List<Command> plan(long now, ClusterState state);
     }
 
+    /// Two kinds of urgent work, of which the second waits for the commands of the first.
+    public record InTurn(Urgent first, Urgent second) implements Urgent {
+        @Override
+        public boolean isEmpty() {
+            return first.isEmpty() && second.isEmpty();
+        }
+
+        @Override
+        public long dueAt() {
+            return Math.min(first.dueAt(), second.dueAt());
+        }
+
+        @Override
+        public List<Command> plan(long now, ClusterState state) {
+            List<Command> commands = first.plan(now, state);
+            return commands.isEmpty() ? second.plan(now, state) : commands;
+        }
+    }
+
     private final Urgent urgent;
     private final Timings config;
     private final Interruptions interruptions = new Interruptions();

@@ -1,13 +1,14 @@
 package io.stoker.control.size;
 
 import io.stoker.control.decide.GangSizes;
+import io.stoker.control.decide.UseDecisions;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.model.Allocation;
+import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
@@ -16,6 +17,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RightSizeCommand;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.Service;
 import io.stoker.model.WorkerSize;
 import java.util.List;
@@ -30,15 +32,18 @@ import java.util.stream.Stream;
 /// It proposes as soon as it sees the requeue, so its command is journalled before the next plan.
 public final class RightSizeLoop implements Loop {
     private final TreeMap<Long, Recommendation> measured = new TreeMap<>();
+    private final WorkerGrowth growth = new WorkerGrowth();
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         measured.clear();
+        growth.clear();
         state.jobs().forEach(job -> requeued(now, job, state, actions));
     }
 
     @Override
     public void subscribe(Subscriptions on) {
+        on.event(Event.AllocationReleased.class, (_, e, _, _) -> growth.forget(e));
         on.event(
                 Event.JobRequeued.class,
                 (at, e, state, actions) -> {
@@ -67,6 +72,21 @@ public final class RightSizeLoop implements Loop {
     public void recommended(long jobId, Recommendation recommendation, ClusterState state) {
         if (state.jobs().get(jobId) instanceof Job job && !job.state().terminal()) {
             measured.put(jobId, recommendation);
+        }
+    }
+
+    /// Takes what a running worker uses now.
+    public void used(
+            long now,
+            RunningWorker key,
+            long cpuMillis,
+            long memoryMib,
+            ClusterState state,
+            Actions actions) {
+        if (state.has(ClusterFeature.WORKER_GROWTH)) {
+            UseDecisions.holder(state, key)
+                    .ifPresent(worker ->
+                            growth.used(now, worker, cpuMillis, memoryMib, state, actions));
         }
     }
 
@@ -153,8 +173,10 @@ public final class RightSizeLoop implements Loop {
     }
 
     private static WorkerSize held(Attempt attempt) {
-        Allocation worker = attempt.workers().getFirst().allocation();
-        return new WorkerSize(worker.cpuMilli(), worker.memoryMib(), worker.milliEach());
+        return attempt.workers().stream()
+                .map(Worker::allocation)
+                .map(one -> new WorkerSize(one.cpuMilli(), one.memoryMib(), one.milliEach()))
+                .reduce(WorkerSize.NONE, RightSizeLoop::larger);
     }
 
     private static WorkerSize larger(WorkerSize a, WorkerSize b) {
@@ -192,7 +214,7 @@ public final class RightSizeLoop implements Loop {
         return new WorkerSize(cpu, memory, gpu);
     }
 
-    private static long largest(long from, long wanted, LongPredicate fits) {
+    static long largest(long from, long wanted, LongPredicate fits) {
         if (wanted <= from || fits.test(wanted)) {
             return wanted;
         }

@@ -318,4 +318,8 @@ public final class Attempt {
     public int left() {
         return left;
     }
+
+    public long placedAt() {
+        return placedAt;
+    }
 }

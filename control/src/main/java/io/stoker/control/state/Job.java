@@ -15,6 +15,7 @@ import io.stoker.model.Promise;
 import io.stoker.model.Realm;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
@@ -61,6 +62,7 @@ public final class Job {
     long releasedAt;
     GpuTime account = GpuTime.ZERO;
     Cost cost = Cost.ZERO;
+    MeasuredUse measured = MeasuredUse.NONE;
     @Nullable Promise promise;
     Checkpoints checkpoints = Checkpoints.NONE;
 
@@ -258,7 +260,8 @@ public final class Job {
                 retriesSince,
                 cost,
                 cancelSource,
-                releasedAt);
+                releasedAt,
+                measured);
     }
 
     /// {@return whether a return to the queue is the first retry of a window}

@@ -12,7 +12,9 @@ import io.stoker.model.PodEvent;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRulesBuilder;
+import io.stoker.model.UseEvent;
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.feature.IdleRule;
 import io.stoker.model.feature.JobChanges;
 import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.feature.RefusedNodes;
@@ -85,6 +87,13 @@ final class JobEvolver {
             case Event.GangGrown e -> ResizeEvolver.grown(state, at, live(job), e);
             case Event.GangShrunk e -> ResizeEvolver.shrunk(state, at, live(job), e);
             case ReplacementEvent e -> ResizeEvolver.changed(state, at, attempt(job, e.epoch()), e);
+            case UseEvent.UseRecorded e ->
+                    Ledger.measure(state, at, worker(job, e.epoch(), e.rank()), e.added());
+            case UseEvent.WorkerGrown e ->
+                    Ledger.grow(state, at, live(job).at(e.to().rank()), e.to());
+            case UseEvent.JobIdle _ -> respecify(state, job, IdleRule.withWarnedAt(job.spec, at));
+            case UseEvent.IdleWarningCleared _ ->
+                    respecify(state, job, IdleRule.withWarnedAt(job.spec, 0));
             case PodEvent e -> PodEvolver.evolve(state, at, job, e);
             case Event.CheckpointReported e ->
                     CheckpointEvolver.reported(state, job, attempt(job, e.epoch()), at, e);

@@ -16,6 +16,7 @@ import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.interactive.Interactive;
+import io.stoker.model.measure.MeasuredUse;
 import java.util.List;
 
 /// Who holds which GPU, and for how long. [#hold], [#move] and [#release] are the only doors to the
@@ -91,6 +92,13 @@ final class Ledger {
         worker.bookedAt = at;
     }
 
+    /// A node that is empty for a moment forgets that it was exclusive.
+    static void grow(ClusterState state, long at, Worker worker, Allocation to) {
+        state.free.unsettle(worker.job.spec.topology(), worker.allocation);
+        move(state, at, worker, to);
+        state.free.settle(worker.job.spec.topology(), List.of(to));
+    }
+
     static void meter(ClusterState state, Worker worker, int sign) {
         Holding held = GpuPower.holding(worker.allocation, nodeOf(state, worker).spec, 0);
         state.scheduling.running().tenants().meter(worker.job.spec.queue(), held, sign);
@@ -126,6 +134,17 @@ final class Ledger {
                 wasted,
                 true,
                 worker.attempt.number == 1 && worker.rank() == 0 && worker.bookedAt == 0);
+    }
+
+    static void measure(ClusterState state, long at, Worker worker, MeasuredUse added) {
+        if (state.accountant != null) {
+            state.accountant.measured(worker.booking(nodeOf(state, worker), added, at));
+        }
+        worker.measured = worker.measured.plus(added);
+        worker.measuredAt = at;
+        for (Job job = worker.job; job != null; job = job.array) {
+            job.measured = job.measured.plus(added);
+        }
     }
 
     static void reportIfOver(ClusterState state, Job job) {

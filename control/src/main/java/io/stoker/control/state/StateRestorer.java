@@ -122,6 +122,7 @@ public final class StateRestorer {
         job.releasedAt = image.releasedAt();
         job.account = image.account();
         job.cost = image.cost();
+        job.measured = image.measured();
         job.promise = image.promise().orElse(null);
         job.keptMillis = image.keptMillis();
         job.checkpoints = image.checkpoints();
@@ -207,6 +208,8 @@ public final class StateRestorer {
             worker.joinedAt = was.joinedAt();
             worker.leftAt = was.leftAt();
             worker.bookedAt = was.bookedAt();
+            worker.measured = was.measured();
+            worker.measuredAt = was.measuredAt();
             attempt.left += was.member() ? 0 : 1;
             attempt.started += was.startedAt() != 0 ? 1 : 0;
             attempt.exited += was.member() && was.state() == WorkerState.EXITED ? 1 : 0;

@@ -1,10 +1,14 @@
 package io.stoker.control.state;
 
+import io.stoker.control.account.MeasuredBooking;
 import io.stoker.model.Allocation;
+import io.stoker.model.GpuPower;
 import io.stoker.model.LaunchRules;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
+import io.stoker.model.measure.MeasuredUse;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,9 @@ public final class Worker {
 
     /// See [WorkerImage#bookedAt].
     long bookedAt;
+
+    MeasuredUse measured = MeasuredUse.NONE;
+    long measuredAt;
 
     Worker(Job job, Attempt attempt, Allocation allocation) {
         this.job = job;
@@ -90,7 +97,9 @@ public final class Worker {
                 Optional.ofNullable(exit),
                 joinedAt,
                 leftAt,
-                bookedAt);
+                bookedAt,
+                measured,
+                measuredAt);
     }
 
     public WorkerState state() {
@@ -115,5 +124,25 @@ public final class Worker {
 
     public Allocation allocation() {
         return allocation;
+    }
+
+    /// {@return what a total adds to that which is booked}
+    public MeasuredUse unbooked(MeasuredUse total) {
+        return total.since(measured);
+    }
+
+    public RunningWorker key() {
+        return new RunningWorker(job.id, attempt.epoch, rank());
+    }
+
+    public MeasuredBooking booking(Node node, MeasuredUse added, long at) {
+        long from = Math.max(measuredAt, Math.max(joinedAt, attempt.placedAt));
+        return new MeasuredBooking(
+                job.spec.user(),
+                job.spec.queue(),
+                GpuPower.holding(allocation, node.spec, from).gpuType(),
+                from,
+                at,
+                added);
     }
 }

@@ -185,6 +185,7 @@ class SettingRowsTest {
         return switch (row.unit()) {
             case SWITCH -> "true";
             case BUDGET_MODE -> "soft";
+            case IDLE_ACTION -> "cancel";
             case COUNT, JOBS -> "2";
             case GPUS, GPU_TIME, DOLLARS, CORES -> "2.125";
             case DURATION -> "90.5";

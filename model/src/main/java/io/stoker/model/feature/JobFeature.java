@@ -125,6 +125,7 @@ public enum JobFeature {
     PODS_WAIT("", label(PodJob.WAITS)),
     PODS_NEVER_PREEMPT("", label(PodJob.NEVER_PREEMPTS)),
     PODS_PROTECTED("", label(PodJob.PROTECTED)),
+    IDLE_WARNED("", label(IdleRule.LABEL)),
     REFUSED_BY("", label(RefusedNodes.LABEL)),
     SET_BY_OPERATOR("", label(OperatorSetting.LABEL)),
     PARTITION("", label(JobQueues.PARTITION)),

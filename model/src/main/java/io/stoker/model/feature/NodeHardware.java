@@ -27,7 +27,14 @@ public final class NodeHardware {
     /// Present where a GPU allows only one process, so that it cannot be shared.
     public static final String EXCLUSIVE = "stoker/exclusive-process";
 
+    /// The GPUs that processes outside Stoker use, and that jobs therefore get last: `0+3`.
+    public static final String OUTSIDERS = "stoker/used-outside";
+
     private NodeHardware() {}
+
+    public static long outsiders(NodeSpec node) {
+        return node.labels().get(OUTSIDERS) instanceof String gpus ? mask(node, gpus) : 0;
+    }
 
     /// {@return the mask of the GPUs that take no new work} Unknown causes count too.
     public static long notReady(NodeSpec node) {
@@ -96,7 +103,7 @@ public final class NodeHardware {
         return mask;
     }
 
-    private static String indexes(long mask) {
+    public static String indexes(long mask) {
         var text = new StringJoiner("+");
         for (long left = mask; left != 0; left &= left - 1) {
             text.add(Integer.toString(Long.numberOfTrailingZeros(left)));

@@ -43,7 +43,7 @@ public final class PodJob {
     }
 
     public static boolean neverPreempts(JobSpec job) {
-        return isSet(job, NEVER_PREEMPTS);
+        return isSet(job, NEVER_PREEMPTS) || IdleRule.warnedAt(job) != 0;
     }
 
     public static boolean isProtected(JobSpec job) {

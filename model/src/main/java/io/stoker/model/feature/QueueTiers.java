@@ -50,4 +50,16 @@ public final class QueueTiers {
         }
         return Optional.empty();
     }
+
+    /// {@return the same for the first of a job's queues that has one}
+    public static Optional<QueueSpec> nearest(
+            JobSpec job, Function<String, @Nullable QueueSpec> queues, Predicate<QueueSpec> isSet) {
+        for (String queue : JobQueues.of(job)) {
+            Optional<QueueSpec> found = nearest(queue, queues, isSet);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
 }

@@ -14,7 +14,7 @@ public record Notification(List<String> on, String webhook, String to) {
 
     /// `ended` is any of `completed`, `failed` and `cancelled`.
     public static final List<String> EVENTS =
-            List.of("started", "requeued", "completed", "failed", "cancelled", "ended");
+            List.of("started", "requeued", "completed", "failed", "cancelled", "ended", "idle");
 
     private static final String ON = "STOKER_NOTIFY_ON";
     private static final String WEBHOOK = "STOKER_NOTIFY_WEBHOOK";
@@ -85,8 +85,10 @@ public record Notification(List<String> on, String webhook, String to) {
         return webhook.isEmpty() || !to.isEmpty();
     }
 
+    /// Whoever asks for any event is also warned of idle GPUs.
     public boolean wants(String event) {
-        return on.contains(event)
+        return event.equals("idle")
+                || on.contains(event)
                 || on.contains("ended")
                         && List.of("completed", "failed", "cancelled").contains(event);
     }

@@ -32,6 +32,7 @@ public final class HardwareIndex {
     private final TreeMap<Integer, Long> notReady = new TreeMap<>();
     private final TreeMap<Integer, Long> quarantined = new TreeMap<>();
     private final Map<Integer, GpuLayout> layouts = new LinkedHashMap<>();
+    private final TreeMap<Integer, Long> outsiders = new TreeMap<>();
     private final BitSet portsDown = new BitSet();
     private final BitSet real = new BitSet();
     private final BitSet virtual = new BitSet();
@@ -78,10 +79,12 @@ public final class HardwareIndex {
         if (spec == null) {
             quarantined.remove(node);
             notReady.remove(node);
+            outsiders.remove(node);
             layouts.remove(node);
             List.of(portsDown, real, virtual).forEach(set -> set.clear(node));
         } else if (enabled) {
             put(notReady, node, NodeHardware.notReady(spec));
+            put(outsiders, node, NodeHardware.outsiders(spec));
             layouts.compute(node, (_, _) -> GpuLayout.of(spec));
             portsDown.set(node, spec.labels().containsKey(NodeHardware.PORTS_DOWN));
 
@@ -167,6 +170,7 @@ public final class HardwareIndex {
     /// {@return whether hardware gives no reason to prefer one place with room to another}
     public boolean isUniform() {
         return layouts.isEmpty()
+                && outsiders.isEmpty()
                 && portsDown.isEmpty()
                 && roster.domains().nvlinkDomains().isEmpty();
     }
@@ -186,5 +190,10 @@ public final class HardwareIndex {
                 && workers.stream()
                         .anyMatch(one -> one.nodeId() >= 0 && portsDown.get(one.nodeId()))
                 && workers.stream().anyMatch(one -> one.nodeId() != workers.getFirst().nodeId());
+    }
+
+    /// {@return the masks of [NodeHardware#OUTSIDERS], by node; read only}
+    public Map<Integer, Long> outsiders() {
+        return outsiders;
     }
 }

@@ -2,11 +2,13 @@ package io.stoker.scheduler.explain;
 
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PriorityClass;
+import io.stoker.model.Realm;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.order.OrderTable;
 import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.queue.Line;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.RankedLine;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.quota.SharePoints;
@@ -14,6 +16,7 @@ import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Where a waiting job stands and what its priority is made of, by the very code that a cycle takes
 /// turns by. Points are in thousandths.
@@ -114,5 +117,22 @@ public record Standing(
         }
         shapes.forEach(shape -> shape.placed().reset());
         return line;
+    }
+
+    /// {@return the first job of each shape, in the policy's order} It is read lazily, and between
+    /// cycles.
+    public static Stream<QueuedJob> heads(
+            SchedulerState state, PolicySpec policy, Realm realm, long now) {
+        Line turns =
+                state.turns(policy, realm, now).orElseGet(() -> new RankedLine(Optional.empty()));
+        state.pending().shapes(realm).forEach(turns::add);
+        return Stream.iterate(
+                        turns.next(),
+                        Optional::isPresent,
+                        last -> {
+                            turns.leaves(last.orElseThrow());
+                            return turns.next();
+                        })
+                .map(shape -> shape.orElseThrow().head());
     }
 }

@@ -75,7 +75,10 @@ public final class GpuChoice {
             List<Allocation> workers,
             Map<Integer, Long> near) {
         int node = group.node();
-        long left = free.table().usable(node) & group.allowed();
+        long left =
+                free.table().usable(node)
+                        & group.allowed()
+                        & ~free.hardware().outsiders().getOrDefault(node, 0L);
         for (Allocation worker : workers) {
             left |= worker.gpuMask();
         }

@@ -111,7 +111,10 @@ public final class Placer {
     public Outcome place(long jobId, Shape.Key gang, Target target) {
         return free.hardware().isUniform()
                 ? placeByPolicy(jobId, gang, target)
-                : new HardwarePlacer(free, this, jobId, gang, target).place();
+                : new OutsidersLast(
+                                free,
+                                () -> new HardwarePlacer(free, this, jobId, gang, target).place())
+                        .place();
     }
 
     Outcome placeByPolicy(long jobId, Shape.Key gang, Target target) {
@@ -177,6 +180,12 @@ public final class Placer {
 
     /// Takes places for as many workers of a gang as fit, up to `most`, wherever they stand.
     public List<Allocation> placeSome(long jobId, Shape.Key gang, Target target, int most) {
+        return new OutsidersLast(free, () -> new Outcome(0, fillSome(jobId, gang, target, most)))
+                .place()
+                .workers();
+    }
+
+    private List<Allocation> fillSome(long jobId, Shape.Key gang, Target target, int most) {
         Shape.Key some = gang.alone(most);
         List<Allocation> workers = new ArrayList<>(Math.min(most, 1_024));
         scoredFill.begin(jobId);

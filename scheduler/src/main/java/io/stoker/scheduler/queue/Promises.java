@@ -243,4 +243,13 @@ public final class Promises {
         basis.counted = counted;
         return changed;
     }
+
+    /// {@return the promises that hold under a backfilling policy}
+    public List<Promise> under(String backfill, Realm realm) {
+        return switch (backfill) {
+            case "easy" -> ofEasy(realm);
+            case "conservative" -> all(realm);
+            default -> List.of();
+        };
+    }
 }

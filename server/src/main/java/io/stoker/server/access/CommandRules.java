@@ -20,6 +20,7 @@ import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.UseCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.view.Views;
@@ -112,6 +113,7 @@ final class CommandRules {
                     Command.RemoveNotifications _,
                     UserCommand.SetUserGroups _,
                     RightSizeCommand _,
+                    UseCommand _,
                     PodCommand _,
                     RecoveryCommand _,
                     PoolCommand.UpdatePool _,

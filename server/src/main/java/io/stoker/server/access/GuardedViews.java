@@ -32,6 +32,7 @@ import io.stoker.model.TopologyEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserEvent;
 import io.stoker.model.health.WorkerWait;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
@@ -411,7 +412,9 @@ final class GuardedViews implements Views {
 
     @Override
     public HealthStatus health() {
-        return all.health();
+        return caller.identity().role().includes(AccessRole.OPERATOR)
+                ? all.health()
+                : all.health().withoutOutsidersNames();
     }
 
     @Override
@@ -500,5 +503,10 @@ final class GuardedViews implements Views {
                 .filter(one -> sees(one.worker().jobId()))
                 .map(one -> reads(one.worker().jobId()) ? one : one.withoutDetail())
                 .toList();
+    }
+
+    @Override
+    public List<WorkerTotal> totals(int nodeId) {
+        return all.totals(nodeId).stream().filter(one -> job(one.jobId()).isPresent()).toList();
     }
 }

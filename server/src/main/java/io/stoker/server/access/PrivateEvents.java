@@ -12,6 +12,7 @@ import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SecretEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.TopologyEvent;
+import io.stoker.model.UseEvent;
 import io.stoker.model.UserEvent;
 import io.stoker.server.view.Views;
 
@@ -126,6 +127,7 @@ final class PrivateEvents {
                     Event.CheckpointAsked _,
                     Event.CheckpointMissed _,
                     Event.StragglerFound _,
+                    UseEvent _,
                     Event.AllocationReleased _,
                     Event.JobRequeued _,
                     Event.JobForgotten _ ->

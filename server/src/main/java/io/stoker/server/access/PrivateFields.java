@@ -96,7 +96,8 @@ final class PrivateFields {
                 job.retriesSince(),
                 job.cost(),
                 job.cancelSource(),
-                job.releasedAt());
+                job.releasedAt(),
+                job.measured());
     }
 
     private AttemptImage hidden(JobImage job, AttemptImage attempt) {
@@ -204,7 +205,9 @@ final class PrivateFields {
                         worker.exit().map(PrivateFields::hidden),
                         worker.joinedAt(),
                         worker.leftAt(),
-                        worker.bookedAt());
+                        worker.bookedAt(),
+                        worker.measured(),
+                        worker.measuredAt());
     }
 
     static WorkerExit hidden(WorkerExit exit) {

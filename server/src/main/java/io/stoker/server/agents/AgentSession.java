@@ -67,6 +67,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final LiveShell shell;
     private final AgentProtocol protocol;
     private final NodeNews news;
+    private final NodeUse use;
     private final OrderQueue orders;
     private final NodeTestWire tests;
     private final WorkerReports reports;
@@ -98,6 +99,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
         this.reports = new WorkerReports(shell, protocol, peer);
         this.news = new NodeNews(shell);
+        this.use = new NodeUse(shell);
         this.tests = new NodeTestWire(shell);
         this.stream = new OutboundStream(toAgent);
         this.heartbeatMillis = heartbeatMillis;
@@ -371,6 +373,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         }
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
         tests.describe(node.get(), seen);
+        use.hear(id, message, seen);
         return Optional.of(
                 switch (endpoint.duty(node.get(), message)) {
                     case RackGroups.Direct() -> seen;

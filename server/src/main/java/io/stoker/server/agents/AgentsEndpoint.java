@@ -8,6 +8,7 @@ import io.stoker.control.Fleet;
 import io.stoker.control.Input;
 import io.stoker.control.node.Registration;
 import io.stoker.model.AttemptImage;
+import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
@@ -132,6 +133,13 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         this.tunnels = new Tunnels(reconnects);
         this.nodeLog = new NodeLog(shell.views());
         shell.views().subscribe(nodeLog);
+        shell.views()
+                .subscribe(recorded -> {
+                    // A node that is then lost reports no exits.
+                    if (recorded.event() instanceof Event.NodeSuspected e) {
+                        NodeUse.book(shell, e.nodeId(), shell.views().totals(e.nodeId()));
+                    }
+                });
         this.lookout = shell.lookout();
         this.proof = new LeadProof(shell::confirmLead);
     }
@@ -349,6 +357,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         if (sessions.remove(nodeId, session)) {
             checkpoints.gone(nodeId);
             shell.tell(new Input.WorkersSilent(nodeId, List.of()));
+            shell.tell(new Input.WorkersIdle(nodeId, List.of()));
             racks.gone(nodeId);
         }
     }

@@ -107,14 +107,6 @@ final class NodeNews {
         }
         for (var use : message.getUseList()) {
             shell.viewStore().use(look(id, use));
-            if (shell.views()
-                    .job(use.getJobId())
-                    .filter(job -> !WorkerSize.optedIn(job.spec()).isEmpty())
-                    .isPresent()) {
-                shell.tell(
-                        new Input.UseMeasured(
-                                use.getJobId(), shell.views().recommendation(use.getJobId())));
-            }
         }
     }
 

@@ -4,8 +4,10 @@ import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.UseCodec;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.WorkerExited;
@@ -13,6 +15,7 @@ import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Peer;
 import io.stoker.trust.Holder;
+import java.util.List;
 import java.util.Optional;
 
 /// Turns an agent's reports on its workers into commands.
@@ -70,6 +73,18 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
     void exited(WorkerExited m) throws MalformedException {
         if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
             return;
+        }
+        if (m.hasMeasured()) {
+            // Before the exit, which may close the job's record.
+            NodeUse.book(
+                    shell,
+                    protocol.nodeId(),
+                    List.of(
+                            new WorkerTotal(
+                                    m.getJobId(),
+                                    m.getEpoch(),
+                                    m.getRank(),
+                                    UseCodec.decode(m.getMeasured()))));
         }
         var reported =
                 new WorkerExit(

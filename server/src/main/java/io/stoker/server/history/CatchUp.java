@@ -1,12 +1,14 @@
 package io.stoker.server.history;
 
 import io.stoker.control.account.Booking;
+import io.stoker.control.account.MeasuredBooking;
 import io.stoker.control.bounds.Limits;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.ForgottenJobs;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerImage;
@@ -58,6 +60,7 @@ final class CatchUp {
                     .filter(one -> one.endedAt() != 0)
                     .forEach(one -> entries.accept(new Entry.AttemptEnded(job.id(), one)));
             book(job);
+            job.attempts().forEach(attempt -> bookMeasured(job.spec(), attempt));
         }
         return missingUntil == 0
                 ? Optional.empty()
@@ -127,5 +130,28 @@ final class CatchUp {
     private static long firstBookedAt(AttemptImage attempt, WorkerImage worker, long releasedAt) {
         boolean inParts = worker.bookedAt() != 0 && worker.bookedAt() <= releasedAt;
         return inParts ? attempt.placedAt() : Math.max(releasedAt, worker.bookedAt());
+    }
+
+    /// The database may have a part of an earlier worker's total, so that is a gap.
+    private void bookMeasured(JobSpec job, AttemptImage attempt) {
+        for (WorkerImage worker : attempt.workers()) {
+            long from = Math.max(attempt.placedAt(), worker.joinedAt());
+            if (from > stored.at()) {
+                String type =
+                        nodes.get(worker.allocation().nodeId()) instanceof NodeSpec node
+                                ? GpuPower.holding(worker.allocation(), node, from).gpuType()
+                                : "";
+                usage.add(
+                        new MeasuredBooking(
+                                job.user(),
+                                job.queue(),
+                                type,
+                                from,
+                                worker.measuredAt(),
+                                worker.measured()));
+            } else if (worker.measuredAt() > stored.at()) {
+                missingUntil = Math.max(missingUntil, worker.measuredAt());
+            }
+        }
     }
 }

@@ -29,7 +29,7 @@ import org.sqlite.SQLiteJDBCLoader;
 final class Database {
 
     /// The newest migration.
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     static final int READ_SECONDS = 15;
 

@@ -1,6 +1,7 @@
 package io.stoker.server.history;
 
 import io.stoker.control.account.Booking;
+import io.stoker.control.account.MeasuredBooking;
 import io.stoker.control.bounds.JobBytes;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.FaultImage;
@@ -13,6 +14,8 @@ sealed interface Entry {
 
     /// @param prices those in force when it was booked
     record Booked(Booking booking, Prices prices) implements Entry {}
+
+    record Measured(MeasuredBooking booking) implements Entry {}
 
     record AttemptEnded(long jobId, AttemptImage attempt) implements Entry {}
 
@@ -33,7 +36,7 @@ sealed interface Entry {
         return switch (this) {
             case JobOver(JobImage job) -> JobBytes.of(job);
             case AttemptEnded ended -> JobBytes.of(ended.attempt());
-            case Booked _, FaultChanged _, NodeRemoved _, WholeState _ -> 0;
+            case Booked _, Measured _, FaultChanged _, NodeRemoved _, WholeState _ -> 0;
         };
     }
 }

@@ -1,13 +1,17 @@
 package io.stoker.server.history;
 
 import io.stoker.control.account.Booking;
+import io.stoker.control.account.MeasuredBooking;
+import io.stoker.control.decide.UseDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.cost.Prices;
+import io.stoker.model.measure.WorkerTotal;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -119,14 +124,15 @@ public final class History implements AutoCloseable {
     }
 
     /// The writer only begins the transaction, so a slow report delays no write.
-    UsageQuery.Report usage(UsageQuery query, List<String> queues) {
+    UsageQuery.Report usage(
+            UsageQuery query, List<String> queues, IntFunction<List<WorkerTotal>> totals) {
         return read(connection -> {
             if (config.shared()) {
                 new Sql("set transaction isolation level repeatable read").run(connection);
             }
             Work<UsageQuery.Report> report =
                     atOneMoment(state -> {
-                        Work<UsageQuery.Report> later = report(state, query, queues);
+                        Work<UsageQuery.Report> later = report(state, query, queues, totals);
                         return _ -> begun(connection, later);
                     });
             database.limitRead(connection);
@@ -147,13 +153,22 @@ public final class History implements AutoCloseable {
     }
 
     private Work<UsageQuery.Report> report(
-            ClusterState state, UsageQuery query, List<String> queues) {
+            ClusterState state,
+            UsageQuery query,
+            List<String> queues,
+            IntFunction<List<WorkerTotal>> totals) {
         long now = Math.max(clock.getAsLong(), state.lastAt());
         List<Booking> running = state.openBookings(now);
         Prices prices = state.prices();
+        var measured = new ArrayList<MeasuredBooking>();
+        for (var node : state.nodes()) {
+            UseDecisions.unbooked(state, node.id(), totals.apply(node.id()))
+                    .forEach((worker, added) -> measured.add(worker.booking(node, added, now)));
+        }
         return connection -> {
             UsageSums open = new UsageSums();
             open.addAll(running, prices);
+            measured.forEach(open::add);
             return query.run(
                     connection, open, Span.DAY.floor(now - config.retentionMillis()), queues);
         };

@@ -39,6 +39,7 @@ public final class HistoryDump implements AutoCloseable {
                     "gaps",
                     "job_texts");
     private static final int ROWS_AT_ONCE = 200;
+    private static final int USAGE_COLUMNS_BEFORE_V3 = 14;
     private static final int NUMBER = 0;
     private static final int TEXT = 1;
     private static final int BYTES = 2;
@@ -190,6 +191,9 @@ public final class HistoryDump implements AutoCloseable {
             }
             if (table.equals("job_records") && columns == 2) {
                 row.add("");
+            }
+            if (table.equals("usage_sums") && columns == USAGE_COLUMNS_BEFORE_V3) {
+                row.addAll(List.of(0L, 0L, 0L));
             }
             rows.add(row);
             if (rows.size() == ROWS_AT_ONCE) {

@@ -2,6 +2,7 @@ package io.stoker.server.history;
 
 import io.stoker.model.FaultImage;
 import io.stoker.model.JobImage;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import java.sql.Connection;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /// Reads the history for one caller, on the caller's thread. Every method may throw
@@ -218,7 +220,12 @@ public final class HistoryReader {
     ///
     /// @throws IllegalArgumentException when there are too many groups
     public UsageQuery.Report usage(UsageQuery query) {
-        return history.usage(query, queues);
+        return usage(query, _ -> List.of());
+    }
+
+    /// @param totals what each node has measured, which may be more than is booked
+    public UsageQuery.Report usage(UsageQuery query, IntFunction<List<WorkerTotal>> totals) {
+        return history.usage(query, queues, totals);
     }
 
     /// {@return the state with the history of the same moment} The caller closes it.

@@ -2,6 +2,7 @@ package io.stoker.server.history;
 
 import io.stoker.control.account.Accountant;
 import io.stoker.control.account.Booking;
+import io.stoker.control.account.MeasuredBooking;
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.AttemptImage;
@@ -72,6 +73,11 @@ public final class Recorder implements Accountant {
     @Override
     public void booked(Booking booking) {
         ofCommand.add(new Entry.Booked(booking, prices));
+    }
+
+    @Override
+    public void measured(MeasuredBooking booking) {
+        ofCommand.add(new Entry.Measured(booking));
     }
 
     @Override

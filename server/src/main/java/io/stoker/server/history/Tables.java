@@ -58,6 +58,7 @@ final class Tables {
     void add(Entry entry) {
         switch (entry) {
             case Entry.Booked e -> usage.add(e.booking(), e.prices());
+            case Entry.Measured e -> usage.add(e.booking());
             case Entry.JobOver(JobImage job) -> jobs.put(job.id(), job);
             case Entry.AttemptEnded(long jobId, AttemptImage one) ->
                     attempts.add(

@@ -1,6 +1,7 @@
 package io.stoker.server.history;
 
 import io.stoker.model.cost.Cost;
+import io.stoker.model.measure.MeasuredUse;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -9,9 +10,10 @@ import java.util.List;
 ///
 /// @param jobs those that were first placed in the period
 /// @param wastedGpuTime start-up, lost work and stopping; known once a worker has ended
-public record Usage(long jobs, Cost cost, long wastedGpuTime, long wastedMicroDollars) {
+public record Usage(
+        long jobs, Cost cost, long wastedGpuTime, long wastedMicroDollars, MeasuredUse measured) {
 
-    public static final Usage ZERO = new Usage(0, Cost.ZERO, 0, 0);
+    public static final Usage ZERO = new Usage(0, Cost.ZERO, 0, 0, MeasuredUse.NONE);
 
     static final List<String> COLUMNS =
             List.of(
@@ -23,14 +25,18 @@ public record Usage(long jobs, Cost cost, long wastedGpuTime, long wastedMicroDo
                     "carbon_gpu_time",
                     "carbon_milligrams",
                     "wasted_gpu_time",
-                    "wasted_micro_dollars");
+                    "wasted_micro_dollars",
+                    "measured_gpu_time",
+                    "idle_gpu_time",
+                    "measured_joules");
 
     public Usage plus(Usage other) {
         return new Usage(
                 jobs + other.jobs,
                 cost.plus(other.cost),
                 wastedGpuTime + other.wastedGpuTime,
-                wastedMicroDollars + other.wastedMicroDollars);
+                wastedMicroDollars + other.wastedMicroDollars,
+                measured.plus(other.measured));
     }
 
     Usage times(long n) {
@@ -44,7 +50,8 @@ public record Usage(long jobs, Cost cost, long wastedGpuTime, long wastedMicroDo
                         n * cost.carbonGpuTime(),
                         n * cost.carbonMilligrams()),
                 n * wastedGpuTime,
-                n * wastedMicroDollars);
+                n * wastedMicroDollars,
+                measured.times((double) n));
     }
 
     /// {@return the values of [#COLUMNS]}
@@ -58,7 +65,10 @@ public record Usage(long jobs, Cost cost, long wastedGpuTime, long wastedMicroDo
                 cost.carbonGpuTime(),
                 cost.carbonMilligrams(),
                 wastedGpuTime,
-                wastedMicroDollars);
+                wastedMicroDollars,
+                measured.gpuTime(),
+                measured.idleGpuTime(),
+                measured.joules());
     }
 
     /// Reads [#COLUMNS], which are the first of the row.
@@ -73,6 +83,7 @@ public record Usage(long jobs, Cost cost, long wastedGpuTime, long wastedMicroDo
                         row.getLong(6),
                         row.getLong(7)),
                 row.getLong(8),
-                row.getLong(9));
+                row.getLong(9),
+                new MeasuredUse(row.getLong(10), row.getLong(11), row.getLong(12)));
     }
 }

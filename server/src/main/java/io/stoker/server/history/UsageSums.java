@@ -1,9 +1,11 @@
 package io.stoker.server.history;
 
 import io.stoker.control.account.Booking;
+import io.stoker.control.account.MeasuredBooking;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Prices;
+import io.stoker.model.measure.MeasuredUse;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -58,11 +60,36 @@ final class UsageSums {
                             booking.firstOfJob() && at == from ? 1 : 0,
                             booking.charged() ? after.minus(before) : Cost.ZERO,
                             wasted.gpuTime(),
-                            wasted.microDollars());
+                            wasted.microDollars(),
+                            MeasuredUse.NONE);
             hours.merge(key.at(hour), part, Usage::plus);
             before = after;
             at = end;
         } while (at < until);
+    }
+
+    /// Spreads a measurement evenly over its time.
+    void add(MeasuredBooking booking) {
+        long at = booking.fromAt();
+        MeasuredUse before = MeasuredUse.NONE;
+        while (!before.equals(booking.use())) {
+            var key =
+                    new Key(
+                            Span.HOUR.floor(at),
+                            booking.user(),
+                            booking.queue(),
+                            booking.gpuType());
+            at = key.startAt() + Curve.HOUR_MILLIS;
+            MeasuredUse after =
+                    at >= booking.untilAt()
+                            ? booking.use()
+                            : booking.use()
+                                    .times(
+                                            (double) (at - booking.fromAt())
+                                                    / (booking.untilAt() - booking.fromAt()));
+            hours.merge(key, new Usage(0, Cost.ZERO, 0, 0, after.since(before)), Usage::plus);
+            before = after;
+        }
     }
 
     /// Adds bookings that end at the same time. The workers of a gang are split only once.

@@ -71,7 +71,7 @@ public final class SettingFields {
                     stored(fields.whole(name, row.min(), row.max()), 1);
             case GPU_TIME, DURATION -> stored(fields.thousandths(name, row.min(), row.max()), 1);
             case DOLLARS -> stored(fields.thousandths(name, 0, row.max() / 1_000), 1_000);
-            case PRIORITY, HOSTS -> text(row, name, fields);
+            case PRIORITY, HOSTS, IDLE_ACTION -> text(row, name, fields);
             case MEMBERS ->
                     fields.texts(name)
                             .map(names ->

@@ -23,6 +23,7 @@ import io.stoker.model.Service;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.UseEvent;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
@@ -133,6 +134,10 @@ final class StateImages {
             }
             case PodEvent.JobReshaped e ->
                     touchedQueues.addAll(List.of(e.queueBefore(), e.spec().queue()));
+            case UseEvent.WorkerGrown e -> {
+                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchedNodes.add(e.to().nodeId());
+            }
             case PodEvent.WorkerMoved e -> {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 touchedNodes.addAll(List.of(e.fromNodeId(), e.to().nodeId()));

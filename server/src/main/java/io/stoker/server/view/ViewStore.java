@@ -23,6 +23,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
+import io.stoker.model.UseEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserSecret;
 import io.stoker.model.edge.RetryLock;
@@ -30,6 +31,7 @@ import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.health.WorkerWait;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
@@ -56,6 +58,7 @@ public final class ViewStore implements Views {
     private final Map<Integer, NodeTelemetry> telemetry = new ConcurrentHashMap<>();
     private final Map<Integer, Long> heardAt = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
+    private final Map<Integer, List<WorkerTotal>> totals = new ConcurrentHashMap<>();
     private final WantedDrains drains = new WantedDrains();
     private final WorkerWaits waits = new WorkerWaits();
     private final EstimateBoard estimates = new EstimateBoard();
@@ -101,7 +104,7 @@ public final class ViewStore implements Views {
             return;
         }
         shown.touch(event, state);
-        if (event instanceof Event.UsageChanged) {
+        if (event instanceof Event.UsageChanged || event instanceof UseEvent.UseRecorded) {
             return;
         }
         events.add(new Effect.Publish(atIndex, at, event));
@@ -111,6 +114,7 @@ public final class ViewStore implements Views {
             drains.forget(e.nodeId());
         } else if (event instanceof Event.NodeRemoved e) {
             forgetNode(e.nodeId());
+            totals.remove(e.nodeId());
         } else if (event instanceof Event.GangShrunk e) {
             Ranks ranks = Ranks.of(this, e.jobId(), e.epoch());
             e.leaving().forEach(member -> progress.forget(e.jobId(), ranks.rank(member)));
@@ -556,5 +560,14 @@ public final class ViewStore implements Views {
                                 .filter(job -> WorkerWaits.holds(job, one.worker(), nodeId))
                                 .isPresent())
                 .toList();
+    }
+
+    @Override
+    public List<WorkerTotal> totals(int nodeId) {
+        return totals.getOrDefault(nodeId, List.of());
+    }
+
+    public void totals(int nodeId, List<WorkerTotal> reported) {
+        totals.put(nodeId, reported);
     }
 }

@@ -34,6 +34,7 @@ import io.stoker.model.User;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.health.WorkerWait;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
@@ -451,4 +452,7 @@ public interface Views {
     default List<WorkerWait> workerWaits(int nodeId) {
         return List.of();
     }
+
+    /// {@return what a node has last reported of its workers' GPUs; only a leader knows}
+    List<WorkerTotal> totals(int nodeId);
 }

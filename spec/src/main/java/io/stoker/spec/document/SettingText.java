@@ -6,6 +6,7 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.PriorityClass;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.SettingRow;
+import io.stoker.model.measure.IdleAction;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
@@ -46,6 +47,11 @@ public final class SettingText {
             case HOSTS -> Optional.of(String.join("\n", HostList.names(text)));
             case SELECTOR -> Optional.of(selector(text));
             case POLICY, TEXT -> Optional.of(text);
+            case IDLE_ACTION ->
+                    Stream.of(IdleAction.values())
+                            .map(IdleAction::word)
+                            .filter(text::equals)
+                            .findAny();
         };
     }
 
@@ -55,6 +61,7 @@ public final class SettingText {
                 switch (row.unit()) {
                     case SWITCH -> "true or false";
                     case BUDGET_MODE -> "hard or soft";
+                    case IDLE_ACTION -> IdleAction.CHOICES;
                     case COUNT, JOBS ->
                             "a whole number from %d to %d".formatted(row.min(), row.max());
                     case GPUS -> "GPUs such as 8 or 0.5";
@@ -90,7 +97,7 @@ public final class SettingText {
             case MEMORY -> value + "Mi";
             case NETWORK -> value + "Mbit";
             case MEMBERS, HOSTS -> value.replace('\n', ',');
-            case SWITCH, COUNT, JOBS, PRIORITY, SELECTOR, POLICY, TEXT -> value;
+            case SWITCH, COUNT, IDLE_ACTION, JOBS, PRIORITY, SELECTOR, POLICY, TEXT -> value;
         };
     }
 
@@ -119,7 +126,7 @@ public final class SettingText {
                     case PRIORITY -> new Word("none", "");
                     case MEMBERS -> new Word("any", "");
                     case POLICY -> new Word("cluster", "");
-                    case SWITCH, BUDGET_MODE, COUNT, HOSTS, SELECTOR, TEXT -> null;
+                    case SWITCH, BUDGET_MODE, COUNT, IDLE_ACTION, HOSTS, SELECTOR, TEXT -> null;
                 };
         return Optional.ofNullable(word).filter(_ -> !row.textInApi());
     }

@@ -22,6 +22,7 @@ import io.stoker.client.Reply;
 import io.stoker.model.reason.Plural;
 import io.stoker.spec.document.Quantities;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker power`: the most that the GPUs of a domain may draw.
@@ -55,7 +56,9 @@ public final class PowerVerb {
                         left("DOMAIN", PowerBudgetStatus::domain),
                         right("BUDGET W", PowerBudgetStatus::watts),
                         right("DRAWN W", one -> one.drawnWatts().real()),
-                        right("SIMULATED W", one -> one.drawnWatts().simulated())));
+                        right("SIMULATED W", one -> one.drawnWatts().simulated()),
+                        Listing.Column.left(
+                                "WARNING", one -> Objects.requireNonNullElse(one.warning(), ""))));
     }
 
     private static String title(PowerBudgetStatus budget) {

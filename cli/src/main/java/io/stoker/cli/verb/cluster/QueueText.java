@@ -9,6 +9,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.reason.Plural;
 import io.stoker.model.reason.ReasonText;
+import io.stoker.spec.document.Quantities;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,19 @@ final class QueueText {
                                 spec.weight()));
         if (spec.tier() > 0) {
             lines.add("  tier     " + spec.tier());
+        }
+        if (spec.idleGpusSeconds() > 0) {
+            lines.add(
+                    "  idle     %s after %s without GPU load"
+                            .formatted(
+                                    spec.idleAction(),
+                                    Quantities.durationText(
+                                            Math.round(1_000 * spec.idleGpusSeconds()))));
+        }
+        if (spec.powerWatts() > 0) {
+            lines.add(
+                    "  power    %d W for each GPU, unless a job sets it"
+                            .formatted(spec.powerWatts()));
         }
         if (spec.protected_()) {
             lines.add("  its jobs are never preempted");

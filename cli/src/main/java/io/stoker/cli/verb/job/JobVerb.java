@@ -3,6 +3,7 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cost.JobCost;
 import io.stoker.api.job.GpuSeconds;
+import io.stoker.api.job.GpuUse;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobSpecification;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +147,7 @@ public final class JobVerb extends NamedVerb {
             line("waited", Spans.clock((long) status.waitSeconds()));
             line("ran", Spans.clock((long) status.runSeconds()));
             line("cost", cost(status.cost()));
+            Optional.ofNullable(status.gpuUse()).ifPresent(this::gpuUse);
             line("nodes", nodes(status));
             line("progress", CheckpointText.progress(status.progress()));
             if (status.protection() instanceof JobStatus.Protection protection) {
@@ -348,6 +351,23 @@ public final class JobVerb extends NamedVerb {
                                         ? ""
                                         : "  (decision " + event.decision() + ")");
             }
+        }
+
+        private void gpuUse(GpuUse use) {
+            var parts = new StringJoiner(", ");
+            if (use.idleGpuHours() != null) {
+                parts.add(
+                        String.format(
+                                Locale.ROOT,
+                                "%.3f of %.3f GPU-hours idle",
+                                use.idleGpuHours(),
+                                use.measuredGpuHours()));
+            }
+            if (use.measuredEnergyKwh() != null) {
+                parts.add(String.format(Locale.ROOT, "%.3f kWh", use.measuredEnergyKwh()));
+            }
+            line("measured", parts.toString());
+            line("warning", Objects.requireNonNullElse(use.idleWarning(), ""));
         }
 
         private void line(String name, @Nullable Object value) {

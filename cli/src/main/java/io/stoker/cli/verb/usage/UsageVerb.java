@@ -166,6 +166,9 @@ public final class UsageVerb extends NamedVerb {
                                 "WASTED DOLLARS",
                                 item -> number(item.wastedDollars(), digits, unknown))
                         .onlyWide());
+        // Last, because scripts may read the others by position.
+        columns.add(right("IDLE GPU-HOURS", item -> number(item.idleGpuHours(), digits, "")));
+        columns.add(right("MEASURED KWH", item -> number(item.measuredEnergyKwh(), digits, "")));
         return new Listing<>(
                 "usage", item -> String.valueOf(columns.getFirst().cell().apply(item)), columns);
     }

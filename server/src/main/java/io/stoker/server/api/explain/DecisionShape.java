@@ -257,6 +257,7 @@ final class DecisionShape {
     private String stopped(String job, Eviction eviction) {
         String winner = Names.job(views, eviction.forJobId());
         return switch (eviction.why()) {
+            case IDLE -> "%s is stopped: its GPUs are idle, and %s waits".formatted(job, winner);
             case PREEMPTION -> "%s is stopped to make room for %s".formatted(job, winner);
             case RECLAIM ->
                     "%s is stopped: the queue of %s reclaims its share".formatted(job, winner);

@@ -10,6 +10,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.cost.Cost;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.cost.MeasuredTotals;
 import io.stoker.server.history.HistoryReader;
 import io.stoker.server.history.Usage;
 import io.stoker.server.history.UsageQuery;
@@ -122,7 +123,8 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                                             Math.min(range.untilAt(), now + 1),
                                             range.zone(),
                                             asked.value("user"),
-                                            asked.value("queue")));
+                                            asked.value("queue")),
+                                    controller.views()::totals);
         } catch (IllegalArgumentException tooMany) {
             throw Problem.parameter("by", String.valueOf(tooMany.getMessage()));
         }
@@ -180,6 +182,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
             name.put(by.get(i), names.get(i));
         }
         Cost cost = usage.cost();
+        var measured = MeasuredTotals.of(usage.measured(), null);
         boolean priced = cost.dollars().isPresent();
         return new UsageReport.Item(
                 name.get(UsageQuery.Group.USER),
@@ -197,7 +200,10 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                 priced ? cost.dollars().getAsDouble() : null,
                 priced ? usage.wastedMicroDollars() / 1e6 : null,
                 cost.microDollars() / 1e6,
-                hours(cost.gpuTime() - cost.pricedGpuTime()));
+                hours(cost.gpuTime() - cost.pricedGpuTime()),
+                measured.measuredGpuHours(),
+                measured.idleGpuHours(),
+                measured.measuredEnergyKwh());
     }
 
     private static double hours(long gpuTime) {

@@ -15,8 +15,10 @@ import io.stoker.model.Promise;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SaveReason;
 import io.stoker.model.TimeRules;
+import io.stoker.model.UseEvent;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.reason.Plural;
+import io.stoker.model.reason.ReasonText;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -95,6 +97,7 @@ final class JobEvents {
             case Event.CheckpointReported e -> reported(job, e, ranks.apply(e.epoch()));
             case Event.CheckpointAsked e -> asked(job, e.asked());
             case Event.CheckpointMissed e -> missed(job, e.asked());
+            case UseEvent e -> use(job, e);
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->
@@ -402,5 +405,21 @@ final class JobEvents {
                 .with("cause", e.cause().name())
                 .with("exitCode", e.exitCode())
                 .error(!completed && e.state() != JobState.CANCELLED);
+    }
+
+    private static EventText use(String job, UseEvent event) {
+        return switch (event) {
+            case UseEvent.UseRecorded _ -> EventText.of("the measured use of %s was booked", job);
+            case UseEvent.JobIdle e ->
+                    EventText.of("%s is warned: %s", job, e.warning()).warning(true);
+            case UseEvent.IdleWarningCleared _ -> EventText.of("%s no longer counts as idle", job);
+            case UseEvent.WorkerGrown e ->
+                    EventText.of(
+                            "rank %d of %s grew to %s cores and %d MiB",
+                            e.to().rank(),
+                            job,
+                            ReasonText.decimal(e.to().cpuMilli()),
+                            e.to().memoryMib());
+        };
     }
 }

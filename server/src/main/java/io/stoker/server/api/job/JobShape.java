@@ -26,6 +26,7 @@ import io.stoker.model.WorkerImage;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.cost.Costs;
+import io.stoker.server.cost.MeasuredTotals;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.DecisionId;
@@ -132,7 +133,8 @@ public final class JobShape {
                 full ? CheckpointShape.outcomes(job) : null,
                 full ? CheckpointShape.progress(views.progress(job.id())) : null,
                 Json.time(job.releasedAt()),
-                full ? TrainingProtection.of(job, views.progress(job.id()), now) : null);
+                full ? TrainingProtection.of(job, views.progress(job.id()), now) : null,
+                MeasuredTotals.of(job, views));
     }
 
     private static List<String> flags(JobImage job) {

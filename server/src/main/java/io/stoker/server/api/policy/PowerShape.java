@@ -8,12 +8,14 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.view.Views;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Power budgets as JSON, with what their domains draw at most now.
 final class PowerShape {
@@ -54,7 +56,8 @@ final class PowerShape {
                 budget.domain(),
                 budget.watts(),
                 new PowerBudgetStatus.Draw(
-                        watts(budget, Realm.REAL), watts(budget, Realm.SIMULATED)));
+                        watts(budget, Realm.REAL), watts(budget, Realm.SIMULATED)),
+                warning(budget));
     }
 
     private long watts(PowerBudget budget, Realm realm) {
@@ -68,5 +71,22 @@ final class PowerShape {
             }
         }
         return Math.ceilDiv(milliwatts, 1_000);
+    }
+
+    private @Nullable String warning(PowerBudget budget) {
+        double watts =
+                views.nodes().stream()
+                        .filter(node ->
+                                node.spec().realm() == Realm.REAL
+                                        && node.state() == NodeState.UP
+                                        && budget.covers(node.spec()))
+                        .flatMap(node -> views.telemetry(node.id()).stream())
+                        .filter(gpu -> gpu.available() && gpu.powerWatts() > 0)
+                        .mapToDouble(gpu -> gpu.powerWatts())
+                        .sum();
+        return watts <= budget.watts()
+                ? null
+                : "exceeded: %d W measured. A job's power is enforced only on whole GPUs of agents with powerCaps"
+                        .formatted(Math.round(watts));
     }
 }

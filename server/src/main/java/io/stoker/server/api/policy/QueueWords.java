@@ -74,7 +74,8 @@ final class QueueWords {
                                                     ? JobSpec.NORMAL_PRIORITY
                                                     : Integer.parseInt(value)));
             case MEMBERS, HOSTS -> value.lines().toList().toString();
-            case BUDGET_MODE, COUNT, SELECTOR, POLICY, TEXT -> SettingText.format(row, value);
+            case BUDGET_MODE, COUNT, IDLE_ACTION, SELECTOR, POLICY, TEXT ->
+                    SettingText.format(row, value);
         };
     }
 

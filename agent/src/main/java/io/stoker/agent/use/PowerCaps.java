@@ -1,0 +1,179 @@
+package io.stoker.agent.use;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.gpu.GpuReading;
+import io.stoker.agent.gpu.Gpus;
+import io.stoker.agent.machine.PowerConfig;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.health.Finding;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the power limits of whole GPUs at what their workers state, and lower under heat or a high
+/// carbon intensity. A GPU's earlier limit is on disk before it changes, so that the next agent
+/// restores it after a crash. One thread at a time.
+public final class PowerCaps {
+    /// Far lower limits cost more energy than they save.
+    private static final double LOWERED_RATIO = 0.7;
+
+    private static final int COOLER_CELSIUS = 5;
+    private static final long MIN_LOWERED_MILLIS = 20_000;
+    private static final double TOLERATED_RATIO = 1.1;
+
+    private final Gpus gpus;
+    private final PowerConfig config;
+    private final Path file;
+    private final BiConsumer<WorkerKey, String> log;
+
+    /// Milliwatts by UUID.
+    private final Map<String, Long> earlier = new TreeMap<>();
+
+    private final Map<Integer, Long> hotAt = new HashMap<>();
+    private final Set<WorkerKey> told = new HashSet<>();
+    private volatile List<Finding> findings = List.of();
+
+    /// @param log adds a line to a worker's log
+    public PowerCaps(
+            Gpus gpus, PowerConfig config, Path directory, BiConsumer<WorkerKey, String> log)
+            throws IOException {
+        this.gpus = gpus;
+        this.config = config;
+        this.log = log;
+        this.file = directory.resolve("power-limits");
+        for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+            if (!line.matches("\\S+ \\d{1,12}")) {
+                throw new IOException(
+                        "%s: expected a GPU's UUID and milliwatts, found %s; set the GPUs' power limits by hand, and delete the file"
+                                .formatted(file, line));
+            }
+            earlier.put(line.split(" ")[0], Long.valueOf(line.split(" ")[1]));
+        }
+    }
+
+    public List<Finding> findings() {
+        return findings;
+    }
+
+    /// @param carbon g/kWh; 0 when unknown
+    public void apply(long now, GpuMeters meters, List<GpuReading> readings, double carbon) {
+        var holdings = meters.holdings();
+        var holders = new HashMap<Integer, Map.Entry<WorkerKey, Integer>>();
+        holdings.forEach((key, held) ->
+                held.gpus()
+                        .filter(_ -> held.share() == WorkerMeter.Share.WHOLE)
+                        .forEach(gpu -> holders.put(gpu, Map.entry(key, held.watts()))));
+        told.retainAll(holdings.keySet());
+        var problems = new ArrayList<Finding>();
+        List<GpuSpec> specs = gpus.specs();
+        for (int gpu = 0; gpu < specs.size(); gpu++) {
+            var holder = holders.get(gpu);
+            GpuReading reading = WorkerMeter.at(readings, gpu);
+            boolean caps = config.caps() && holder != null;
+            int watts = holder == null ? 0 : holder.getValue();
+            Optional<String> problem =
+                    limit(
+                            gpu,
+                            specs.get(gpu).uuid(),
+                            caps ? watts : 0,
+                            caps && isLowered(now, reading, carbon));
+            if (problem.isPresent()) {
+                problems.add(
+                        new Finding(
+                                gpu,
+                                specs.get(gpu).uuid(),
+                                Finding.Kind.CONFIGURATION,
+                                "its power limit cannot be set: " + problem.get()));
+            }
+            if (holder != null && watts > 0) {
+                explain(holder.getKey(), watts, reading, problem);
+            }
+        }
+        findings = List.copyOf(problems);
+    }
+
+    private void explain(WorkerKey key, int watts, GpuReading reading, Optional<String> problem) {
+        if ((problem.isPresent() || !config.caps())
+                && reading.powerWatts() > TOLERATED_RATIO * watts
+                && told.add(key)) {
+            log.accept(
+                    key,
+                    "GPU %d draws %d W, and the job's power of %d W is not enforced: %s"
+                            .formatted(
+                                    reading.index(),
+                                    Math.round(reading.powerWatts()),
+                                    watts,
+                                    problem.orElse("this node's agent has no powerCaps")));
+        }
+    }
+
+    private boolean isLowered(long now, GpuReading reading, double carbon) {
+        if (config.celsius() > 0 && reading.temperatureCelsius() > config.celsius()) {
+            hotAt.put(reading.index(), now);
+        } else if (reading.temperatureCelsius() <= config.celsius() - COOLER_CELSIUS) {
+            hotAt.computeIfPresent(
+                    reading.index(), (_, at) -> now - at < MIN_LOWERED_MILLIS ? at : null);
+        }
+        return hotAt.containsKey(reading.index())
+                || config.carbon() > 0 && carbon > config.carbon();
+    }
+
+    /// {@return why the GPU does not have the limit} It never exceeds the operator's own.
+    private Optional<String> limit(int gpu, String uuid, int watts, boolean lowered) {
+        if (watts == 0 && !lowered && !earlier.containsKey(uuid)) {
+            return Optional.empty();
+        }
+        Gpus.PowerLimit present = gpus.powerLimit(gpu).orElse(null);
+        if (present == null) {
+            return Optional.of("the driver reports no limit");
+        }
+        long original = earlier.getOrDefault(uuid, present.milliwatts());
+        long stated = watts == 0 ? original : watts * 1_000L;
+        long ceiling = lowered ? Math.round(LOWERED_RATIO * original) : original;
+        long wanted =
+                Math.min(original, Math.max(present.minMilliwatts(), Math.min(stated, ceiling)));
+        try {
+            if (wanted != original) {
+                remember(uuid, original);
+            }
+            Optional<String> refusal =
+                    wanted == present.milliwatts()
+                            ? Optional.empty()
+                            : gpus.setPowerLimit(gpu, wanted);
+            if (refusal.isEmpty() && wanted == original) {
+                remember(uuid, null);
+            }
+            return refusal.or(() ->
+                    Optional.of("the driver's minimum is %d W".formatted(wanted / 1_000))
+                            .filter(_ -> wanted > stated));
+        } catch (IOException full) {
+            return Optional.of("%s cannot be written: %s".formatted(file, full.getMessage()));
+        }
+    }
+
+    private void remember(String uuid, @Nullable Long milliwatts) throws IOException {
+        var next = new TreeMap<>(earlier);
+        next.compute(uuid, (_, _) -> milliwatts);
+        if (!next.equals(earlier)) {
+            AtomicFile.secret(file)
+                    .writeDurably(to ->
+                            Files.write(
+                                    to,
+                                    next.entrySet().stream()
+                                            .map(one -> one.getKey() + " " + one.getValue())
+                                            .toList()));
+            earlier.compute(uuid, (_, _) -> milliwatts);
+        }
+    }
+}

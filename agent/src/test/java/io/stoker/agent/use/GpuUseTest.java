@@ -1,0 +1,140 @@
+package io.stoker.agent.use;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.gpu.GpuReading;
+import io.stoker.agent.gpu.Gpus;
+import io.stoker.agent.gpu.StandIn;
+import io.stoker.agent.machine.PowerConfig;
+import io.stoker.model.Allocation;
+import io.stoker.model.measure.MeasuredUse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GpuUseTest {
+    private static final WorkerKey KEY = new WorkerKey(1, 1, 0);
+
+    @TempDir Path directory;
+    private long now;
+    private final List<String> log = new ArrayList<>();
+
+    private GpuMeters meters() {
+        return new GpuMeters(directory, () -> now, 2_000);
+    }
+
+    private GpuMeters started(int milli, int slices, int watts) {
+        GpuMeters meters = meters();
+        meters.start(KEY, new Allocation(0, 0, 1, milli, 0, 0, 0, 0, slices, watts), false);
+        return meters;
+    }
+
+    private static List<GpuReading> reading(
+            double load, double celsius, double watts, long millijoules) {
+        return List.of(new GpuReading(0, true, load, 0, celsius, watts, millijoules, 0, 0));
+    }
+
+    private void sample(GpuMeters meters, long millis, double load, long millijoules) {
+        now += millis;
+        meters.sample(reading(load, 40, 100, millijoules), _ -> true);
+    }
+
+    @Test
+    void totalsSurviveACounterResetAndANewAgent() {
+        GpuMeters first = started(1_000, 0, 0);
+        sample(first, 2_000, 0, 5_000_000);
+        sample(first, 2_000, 1, 5_900_000);
+        sample(first, 2_000, 0, 10);
+        first.save();
+        GpuMeters next = meters();
+        next.adopt(Set.of(KEY));
+        sample(next, 2_000, 0, -1);
+        now += 1_000;
+        next.end(KEY);
+        assertThat(next.finalTotal(KEY))
+                .isEqualTo(new MeasuredUse(9_000_000, 7_000_000, 200 + 900 + 200 + 200 + 100));
+    }
+
+    @Test
+    void aDoubtEndsTheIdleTime() {
+        GpuMeters meters = started(1_000, 0, 0);
+        List<Runnable> doubts =
+                List.of(
+                        () -> sample(meters, 2_000, Double.NaN, -1),
+                        () -> sample(meters, 60_000, 0, -1),
+                        () -> meters.sample(reading(0, 40, 100, -1), _ -> false),
+                        () -> meters.sample(List.of(), _ -> true),
+                        () -> now += 60_000);
+        for (Runnable doubt : doubts) {
+            sample(meters, 2_000, 0, -1);
+            sample(meters, 2_000, 0, -1);
+            assertThat(meters.idleFor(2_000)).containsOnlyKeys(KEY);
+            doubt.run();
+            assertThat(meters.idleFor(0)).isEmpty();
+        }
+        assertThat(meters.totals().getFirst().use().idleGpuTime()).isEqualTo(20_000_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,1", "3,0"})
+    void partsOfAGpuAreNotAccounted(int slices, int idle) {
+        GpuMeters meters = started(250, slices, 0);
+        sample(meters, 2_000, 0, -1);
+        assertThat(meters.totals()).isEmpty();
+        assertThat(meters.idleFor(0)).hasSize(idle);
+    }
+
+    private PowerCaps caps(Gpus gpus, PowerConfig config) throws IOException {
+        return new PowerCaps(gpus, config, directory, (_, line) -> log.add(line));
+    }
+
+    private static long watts(Gpus gpus) {
+        return gpus.powerLimit(0).orElseThrow().milliwatts() / 1_000;
+    }
+
+    @Test
+    void theOperatorsLimitReturnsAfterACrashEvenWithoutPowerCaps() throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            gpus.setPowerLimit(0, 600_000);
+            caps(gpus, new PowerConfig(true, 0, 0)).apply(0, started(1_000, 0, 650), List.of(), 0);
+            assertThat(watts(gpus)).isEqualTo(600);
+            caps(gpus, new PowerConfig(true, 0, 0)).apply(0, started(1_000, 0, 250), List.of(), 0);
+            assertThat(watts(gpus)).isEqualTo(250);
+            caps(gpus, new PowerConfig(false, 0, 0)).apply(0, meters(), List.of(), 0);
+            assertThat(watts(gpus)).isEqualTo(600);
+        }
+    }
+
+    @Test
+    void heatAndCarbonLowerTheLimit() throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            PowerCaps caps = caps(gpus, new PowerConfig(true, 80, 400));
+            GpuMeters meters = started(1_000, 0, 0);
+            for (int[] row :
+                    new int[][] {
+                        {79, 0, 700}, {81, 0, 490}, {78, 0, 490}, {70, 300, 700}, {70, 500, 490}
+                    }) {
+                now += 60_000;
+                caps.apply(now, meters, reading(1, row[0], 400, -1), row[1]);
+                assertThat(watts(gpus)).isEqualTo(row[2]);
+            }
+        }
+    }
+
+    @Test
+    void aRefusalReachesOperatorAndOwner() throws Exception {
+        try (Gpus gpus = new StandIn(directory).say("setPowerLimit 0 4 0").open()) {
+            PowerCaps caps = caps(gpus, new PowerConfig(true, 0, 0));
+            caps.apply(0, started(1_000, 0, 250), reading(1, 40, 700, -1), 0);
+            assertThat(caps.findings().getFirst().evidence()).contains("root");
+            assertThat(log).singleElement().asString().contains("250 W is not enforced", "root");
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.stoker.chaos.feature;
+
+import io.stoker.control.Input;
+import io.stoker.control.idle.IdleWorker;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.UseCommand;
+import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.measure.WorkerTotal;
+import java.util.List;
+
+/// What agents measure of running workers.
+record UseSteps(Client client) {
+    /// The GPUs of every nth job are idle for some seconds.
+    void idle(int nth, int seconds) {
+        for (Node node : List.copyOf(client.state().nodes())) {
+            List<RunningWorker> idle =
+                    node.holders().stream()
+                            .filter(one -> one.job().id() % nth == 0)
+                            .map(Worker::key)
+                            .toList();
+            client.cluster()
+                    .tell(
+                            new Input.WorkersIdle(
+                                    node.id(),
+                                    idle.stream()
+                                            .map(one -> new IdleWorker(one, 1, false))
+                                            .toList()));
+            client.after(
+                    seconds,
+                    () -> client.cluster().tell(new Input.WorkersIdle(node.id(), List.of())));
+            var use = new MeasuredUse(1_000, 1_000, 70);
+            client.send(at ->
+                    new UseCommand.RecordUse(
+                            at,
+                            node.id(),
+                            idle.stream()
+                                    .map(one ->
+                                            new WorkerTotal(
+                                                    one.jobId(), one.epoch(), one.rank(), use))
+                                    .toList()));
+        }
+    }
+
+    void fill(Worker worker) {
+        client.cluster()
+                .tell(
+                        new Input.WorkerUsed(
+                                worker.key(),
+                                100 * client.cluster().now(),
+                                worker.allocation().memoryMib()));
+    }
+}

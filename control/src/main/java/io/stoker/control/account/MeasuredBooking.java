@@ -1,0 +1,7 @@
+package io.stoker.control.account;
+
+import io.stoker.model.measure.MeasuredUse;
+
+/// What was measured between two times, with who pays for it.
+public record MeasuredBooking(
+        String user, String queue, String gpuType, long fromAt, long untilAt, MeasuredUse use) {}

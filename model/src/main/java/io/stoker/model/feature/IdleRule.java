@@ -1,0 +1,60 @@
+package io.stoker.model.feature;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.measure.IdleAction;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// What a job's queue does about GPUs that it holds and does not use.
+///
+/// @param millis how long all its GPUs are idle before the job is warned
+public record IdleRule(String queue, long millis, IdleAction action) {
+    /// When the job was warned. A stopped job keeps it until its next start, and cannot preempt
+    /// meanwhile.
+    public static final String LABEL = "stoker/idle-warned-at";
+
+    private static final long MAX_NOTICE_MILLIS = 300_000;
+
+    /// {@return the rule of the job's queues or the nearest above them} Replicas wait for requests,
+    /// and have none.
+    public static Optional<IdleRule> of(JobSpec job, Function<String, @Nullable QueueSpec> queues) {
+        if (job.labels().containsKey(ReplicaTemplate.SERVICE)) {
+            return Optional.empty();
+        }
+        return QueueTiers.nearest(job, queues, one -> one.idleGpusMillis() > 0)
+                .map(one -> new IdleRule(one.name(), one.idleGpusMillis(), one.idleAction()));
+    }
+
+    /// {@return when the job was warned; 0 if it is not}
+    public static long warnedAt(JobSpec job) {
+        String text = job.labels().isEmpty() ? null : job.labels().get(LABEL);
+        return text != null && text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+    }
+
+    public static JobSpec withWarnedAt(JobSpec job, long at) {
+        var labels = new TreeMap<>(job.labels());
+        labels.compute(LABEL, (_, _) -> at == 0 ? null : Long.toString(at));
+        return job.withLabels(labels);
+    }
+
+    /// {@return the minimum time between the warning and a stop}
+    public long noticeMillis() {
+        return Math.min(millis / 2, MAX_NOTICE_MILLIS);
+    }
+
+    public String warning() {
+        String idle = "its GPUs have been idle for at least " + time(millis);
+        return action == IdleAction.WARN
+                ? idle + "; use them, or end the job"
+                : "%s; from %s after this warning, queue %s will %s it if another job waits for them"
+                        .formatted(idle, time(noticeMillis()), queue, action.word());
+    }
+
+    private static String time(long millis) {
+        return millis % 60_000 == 0 ? millis / 60_000 + " min" : millis / 1_000 + " s";
+    }
+}
