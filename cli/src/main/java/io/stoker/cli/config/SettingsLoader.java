@@ -31,7 +31,7 @@ public final class SettingsLoader {
     public static void declare(CommandSpec spec, Setting... settings) {
         for (Setting setting : settings) {
             String description = setting.meaning() + " (also " + setting.variable() + ")";
-            if (setting.kind() == Kind.TRUTH) {
+            if (isSwitch(setting)) {
                 Options.flag(spec, description, setting.flag());
             } else {
                 Options.text(spec, label(setting), description, names(setting));
@@ -40,6 +40,11 @@ public final class SettingsLoader {
         if (spec.findOption("--config") == null) {
             Options.text(spec, "FILE", "Read settings from FILE before ./stoker.yaml.", "--config");
         }
+    }
+
+    /// `--power-caps` takes a value, as `--pin-cores` does, so that a flag can also turn it off.
+    private static boolean isSwitch(Setting setting) {
+        return setting.kind() == Kind.TRUTH && setting != Setting.POWER_CAPS;
     }
 
     private static String[] names(Setting setting) {
@@ -53,6 +58,7 @@ public final class SettingsLoader {
             case ADDRESS, ADDRESS_OR_OFF -> "HOST:PORT";
             case ADDRESSES -> "HOST:PORT,...";
             case GPUS, COUNT, BACKFILL_DEPTH -> "N";
+            case TRUTH -> "true|false";
             case SPAN -> "TIME";
             case COUNTS -> "NAME=N,...";
             case LABELS -> "LABELS";
@@ -205,7 +211,7 @@ public final class SettingsLoader {
     }
 
     private static Optional<Settings.Value> flag(Setting setting, Arguments arguments) {
-        if (setting.kind() == Kind.TRUTH) {
+        if (isSwitch(setting)) {
             return arguments.has(setting.flag())
                     ? Optional.of(new Settings.Value("true", "flag " + setting.flag()))
                     : Optional.empty();
