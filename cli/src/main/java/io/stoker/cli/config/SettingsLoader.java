@@ -65,7 +65,7 @@ public final class SettingsLoader {
             case DATABASE -> "URL";
             case RETENTION -> "TIME";
             case TEXT -> setting == Setting.DATA_DIR ? "DIR" : "TEXT";
-            case TRUTH, PROFILE, ORDER, PLACE, LEVEL, LOG_FORMAT, SHARING, TLS -> "NAME";
+            case PROFILE, ORDER, PLACE, LEVEL, LOG_FORMAT, SHARING, TLS -> "NAME";
             case GPU_NAMES, BACKFILL, PREEMPTION, KUBE_BINDING, KUBE_NAMESPACE -> "NAME";
             case KUBE_NAMES -> "NAME,...";
             case HOST -> "HOST";
