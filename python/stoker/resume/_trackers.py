@@ -16,7 +16,7 @@ def open_runs() -> dict[str, str]:
     runs = {}
     if run := getattr(sys.modules.get("wandb"), "run", None):
         runs[WANDB] = str(run.id)
-    if run := getattr(sys.modules.get("mlflow"), "active_run", bool)():
+    if run := getattr(sys.modules.get("mlflow"), "active_run", lambda: None)():
         runs[MLFLOW] = str(run.info.run_id)
     return runs
 

@@ -171,4 +171,25 @@ class MachinesIT {
         shows("job 1 -o json", "\"attempt\": ?1\\b");
         shows("nodes", "up +2 +2 +0 ");
     }
+
+    @Test
+    void idleGpusAreAccountedAndComeBackAndOutsidersAreNamed() throws Exception {
+        TestMachine machine = TestMachine.hgxH100(folder.resolve("h"));
+        machine.driver()
+                .say("busy -1 0 0", "used -1 0 0", "process 0 0 " + ProcessHandle.current().pid());
+        agent("h", machine);
+        shows("health h", "used outside Stoker by .*pid " + ProcessHandle.current().pid());
+        shell.run("queue", "set", "default", "--idle-gpus", "10s", "--idle-action", "cancel");
+        submit("gpus: 7, power: 200");
+        shows("logs 1", "(?s)200 W is not enforced.*will cancel it");
+        shows("job 1", "(?s)RUNNING.*GPU-hours idle");
+        machine.driver().say("busy 0 0 100");
+        submit("workers: 2, gpus: 4, idleTimeout: 2s");
+        shows("job 1", "(?s)CANCELLED.*GPUs were idle");
+        shows("usage -o json", "\"idleGpuHours\": ?0\\.0*[1-9]");
+        shows("logs 2", "this worker was idle");
+        shows("job 2", "RUNNING");
+        machine.driver().say("busy 0 0 0");
+        shows("job 2", "TIMED_OUT");
+    }
 }
