@@ -10,24 +10,32 @@ import java.util.OptionalDouble;
 /// @param wearHours hours that they have aged, as at 60 °C, where heat is simulated
 /// @param reloaded checkpoints that were read, where their copies are simulated
 /// @param hostJoules energy of the nodes beside their GPUs, where their power is given
+/// @param idleGpuHours held without load, where idle jobs are simulated
 public record FleetUse(
         double joules,
         OptionalDouble carbonGrams,
         OptionalDouble wearHours,
         Optional<Reloaded> reloaded,
-        OptionalDouble hostJoules) {
+        OptionalDouble hostJoules,
+        OptionalDouble idleGpuHours) {
 
     /// @param fullGigabytes all parts that resuming workers read
     /// @param crossRackGigabytes those of them that came from another rack
     public record Reloaded(double fullGigabytes, double crossRackGigabytes) {}
 
-    /// Without hosts.
+    /// Without hosts and idle jobs.
     public FleetUse(
             double joules,
             OptionalDouble carbonGrams,
             OptionalDouble wearHours,
             Optional<Reloaded> reloaded) {
-        this(joules, carbonGrams, wearHours, reloaded, OptionalDouble.empty());
+        this(
+                joules,
+                carbonGrams,
+                wearHours,
+                reloaded,
+                OptionalDouble.empty(),
+                OptionalDouble.empty());
     }
 
     /// Without copies of checkpoints.

@@ -96,6 +96,16 @@ final class GpuBank {
         }
     }
 
+    /// Takes all load off GPUs that stay held.
+    void unload(long now, long gpuMask) {
+        for (int place = 0; place < gpus.length; place++) {
+            if ((gpuMask >>> place & 1) != 0) {
+                settle(gpus[place], now);
+                gpus[place].load = 0;
+            }
+        }
+    }
+
     /// Limits a worker's whole GPUs to its job's power until they are free again.
     void limit(long now, Allocation held) {
         if (caps.isEmpty()

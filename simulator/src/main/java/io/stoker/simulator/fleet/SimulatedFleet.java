@@ -22,6 +22,7 @@ import io.stoker.simulator.physics.Physics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -40,6 +41,9 @@ import java.util.function.LongFunction;
 /// Not thread-safe: one owner makes every call.
 public final class SimulatedFleet implements Fleet {
 
+    /// How often [#reportIdle] is to be called.
+    public static final long IDLE_SAMPLE_MILLIS = 60_000;
+
     private static final int KILLED = 137;
     private static final long ALL_GPUS = -1;
 
@@ -51,6 +55,7 @@ public final class SimulatedFleet implements Fleet {
     private final Timers timers;
     private final FleetPort port;
     private final Heartbeats heartbeats;
+    private final Optional<IdleSampler> idle;
 
     private int nodesAway;
     private boolean closed;
@@ -67,6 +72,7 @@ public final class SimulatedFleet implements Fleet {
         this.port = port;
         this.heartbeats = new Heartbeats(nodes, model.heartbeatMillis(), timers, port);
         this.workers = new Workforce(specs, model, timers, port, nodes);
+        this.idle = model.physics().idle().map(jobs -> new IdleSampler(jobs, seed, workers.pool));
         FailureSource failures = model.failures().source(specs, seed, timers.now());
         this.breakdowns = new Breakdowns(failures, nodes, workers, timers, port, new NodeLives());
         double[] heights = Sites.heights(specs);
@@ -301,6 +307,12 @@ public final class SimulatedFleet implements Fleet {
         return readings;
     }
 
+    /// Reports the idle workers of each node, where idle jobs are simulated.
+    public void reportIdle(Consumer<Input> leader) {
+        idle.ifPresent(
+                sampler -> nodes.forEach(node -> sampler.sample(node, timers.now(), leader)));
+    }
+
     /// Reports the findings of each node whose findings have changed since the last call.
     public void reportFindings(Consumer<Input> leader) {
         for (int index = 0; index < nodes.size(); index++) {
@@ -344,7 +356,8 @@ public final class SimulatedFleet implements Fleet {
                 workers.reloaded(),
                 physics.powerCaps().isPresent()
                         ? OptionalDouble.of(nodeSeconds * physics.powerCaps().get().hostWatts())
-                        : OptionalDouble.empty());
+                        : OptionalDouble.empty(),
+                idle.stream().mapToDouble(IdleSampler::gpuHours).findAny());
     }
 
     /// {@return what an attempt's time goes into beside its work, once its whole gang runs}

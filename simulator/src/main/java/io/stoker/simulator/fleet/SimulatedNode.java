@@ -78,6 +78,9 @@ final class SimulatedNode {
 
     private int workerCount;
 
+    /// Whether its last report named idle workers.
+    boolean reportedIdle;
+
     SimulatedNode(NodeSpec spec, GpuBank gpus) {
         this.spec = spec;
         this.gpus = gpus;

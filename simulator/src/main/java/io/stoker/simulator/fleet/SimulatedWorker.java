@@ -44,6 +44,9 @@ final class SimulatedWorker {
     /// When the newest timer for that end is due.
     long timerAt;
 
+    /// Since when its GPUs have no load; 0 while it uses them.
+    long idleSince;
+
     WorkerExit exit = WorkerExit.SUCCESS;
 
     /// What its gang has to do together; absent when it works for itself.
@@ -74,6 +77,7 @@ final class SimulatedWorker {
                         ? RunTimes.FOREVER
                         : checkpoint.startMillis(kept) + Math.max(0, run.millis() - kept);
         endsAt = 0;
+        idleSince = 0;
         timerAt = RunTimes.FOREVER;
         exit = run.exit();
         work = Optional.empty();

@@ -36,7 +36,7 @@ final class Workforce {
     /// is sent there again and again gets nowhere, but time goes on.
     private static final long FAILS_AFTER_MILLIS = 10_000;
 
-    private final WorkerPool pool = new WorkerPool();
+    final WorkerPool pool = new WorkerPool();
     private final Checkpoints checkpoints = new Checkpoints();
     private final FleetModel model;
     private final Timers timers;

@@ -15,6 +15,7 @@ import java.util.Optional;
 /// @param reload what fetching a checkpoint costs a rank that moves
 /// @param replacement what replacing a worker costs
 /// @param powerCaps what a job's power limit costs and saves
+/// @param idle jobs that stop using their GPUs
 @RecordBuilder
 public record Physics(
         Optional<GangSpeed> speed,
@@ -25,7 +26,8 @@ public record Physics(
         LateNodes late,
         Optional<Reload> reload,
         ReplacementTimes replacement,
-        Optional<PowerCaps> powerCaps) {
+        Optional<PowerCaps> powerCaps,
+        Optional<IdleJobs> idle) {
 
     /// None of them.
     public static final Physics NONE =
@@ -60,7 +62,7 @@ public record Physics(
         this(speed, saving, heat, startUp, carbon, late, reload, ReplacementTimes.DEFAULT);
     }
 
-    /// GPUs work without limits.
+    /// GPUs work without limits, and no job is idle.
     public Physics(
             Optional<GangSpeed> speed,
             Optional<SaveCost> saving,
@@ -70,7 +72,17 @@ public record Physics(
             LateNodes late,
             Optional<Reload> reload,
             ReplacementTimes replacement) {
-        this(speed, saving, heat, startUp, carbon, late, reload, replacement, Optional.empty());
+        this(
+                speed,
+                saving,
+                heat,
+                startUp,
+                carbon,
+                late,
+                reload,
+                replacement,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public Physics withReplacement(ReplacementTimes value) {

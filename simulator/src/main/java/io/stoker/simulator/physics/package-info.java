@@ -8,6 +8,7 @@
 ///   StartUp          images, and members that find each other
 ///   Heat             inlet, throttling, ageing
 ///   PowerCaps        what a power limit costs and saves
+///   IdleJobs         jobs that stop using their GPUs
 ///   CarbonIntensity  what a kilowatt-hour emits
 ///   LateNodes        nodes that join later
 /// Tariff             what a GPU-hour costs

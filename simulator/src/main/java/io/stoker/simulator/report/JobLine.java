@@ -83,6 +83,9 @@ final class JobLine {
     /// Whether its deadline was promised.
     boolean promised;
 
+    /// Whether this attempt has a warning about idle GPUs.
+    boolean warnedIdle;
+
     int attempts;
     int requeues;
     int replacements;

@@ -339,6 +339,16 @@ public final class Measures {
                 : OptionalDouble.of(tally.nodeDownRatio());
     }
 
+    /// {@return GPU time held without load, where idle jobs are simulated}
+    public OptionalDouble idleGpuHours() {
+        return use.idleGpuHours();
+    }
+
+    /// {@return how often a job that was warned about idle GPUs was stopped for another}
+    public long jobsReclaimed() {
+        return tally.jobsReclaimed;
+    }
+
     /// {@return energy of GPUs and hosts, where the hosts' power is given}
     public OptionalDouble totalEnergyKwh() {
         return energyKwh().isEmpty() || use.hostJoules().isEmpty()

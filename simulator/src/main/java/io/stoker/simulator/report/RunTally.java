@@ -10,6 +10,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.ReplacementEvent;
+import io.stoker.model.UseEvent;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.score.WorkMix;
@@ -137,6 +138,8 @@ public final class RunTally extends Totals implements Observer {
             case Event.JobRequeued e -> requeued(at, job(e.jobId()), e);
             case Event.JobFinished e -> finished(at, e);
             case Event.DeadlinePromised e -> job(e.jobId()).promised = true;
+            case UseEvent.JobIdle e -> job(e.jobId()).warnedIdle = true;
+            case UseEvent.IdleWarningCleared e -> job(e.jobId()).warnedIdle = false;
             case Event.NodeJoined e -> joined(at, e.nodeId(), e.spec());
             case Event.NodeRemoved e -> left(at, byNumber.node(e.nodeId()));
             case PoolEvent _ -> nodeTime.hasPools();
@@ -300,6 +303,10 @@ public final class RunTally extends Totals implements Observer {
         stopRunning(at, line, e.cause());
         line.attemptEnded(at, e.cause());
         preemptions += e.cause() == Cause.PREEMPTED ? 1 : 0;
+        if (line.warnedIdle && (e.cause() == Cause.PREEMPTED || e.cause() == Cause.CANCELLED)) {
+            jobsReclaimed++;
+        }
+        line.warnedIdle = false;
         migrations += e.cause() == Cause.MIGRATED ? 1 : 0;
     }
 

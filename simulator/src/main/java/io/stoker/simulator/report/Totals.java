@@ -19,6 +19,7 @@ abstract class Totals {
     long gangsConsidered;
 
     long preemptions;
+    long jobsReclaimed;
 
     /// Gangs that were moved so that another found a place.
     long migrations;

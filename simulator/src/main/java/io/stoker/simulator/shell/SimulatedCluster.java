@@ -52,6 +52,7 @@ public final class SimulatedCluster {
     private static final long WAKE = 2L << OWNER_SHIFT;
     private static final long COMMIT = 3L << OWNER_SHIFT;
     private static final long STALL = 4L << OWNER_SHIFT;
+    private static final long IDLE = 5L << OWNER_SHIFT;
     private static final long FINDINGS = 6L << OWNER_SHIFT;
     private static final long SERVE = 7L << OWNER_SHIFT;
     private static final long OWNER_MASK = 0xFL << OWNER_SHIFT;
@@ -111,6 +112,7 @@ public final class SimulatedCluster {
                 && !world.fleet().failures().equals(FailureProfile.NONE)) {
             queue.add(now + FINDINGS_MILLIS, FINDINGS);
         }
+        world.fleet().physics().idle().ifPresent(_ -> sampleIdle());
         for (SimulatedPool pool : world.pools()) {
             pools.add(new PoolMachines(pool, fleet, world.seed(), now));
             inbox.add(pools.getLast().create());
@@ -276,6 +278,8 @@ public final class SimulatedCluster {
         } else if (owner == FINDINGS) {
             fleet.reportFindings(inbox::add);
             queue.add(now + FINDINGS_MILLIS, FINDINGS);
+        } else if (owner == IDLE) {
+            sampleIdle();
         } else if (owner == STALL) {
             quietRun.stalled(code & ~OWNER_MASK);
             inbox.add(new Input.PausePlanning(code & ~OWNER_MASK));
@@ -451,6 +455,11 @@ public final class SimulatedCluster {
             }
             case Effect.Recorded _ -> {}
         }
+    }
+
+    private void sampleIdle() {
+        fleet.reportIdle(inbox::add);
+        queue.add(now + SimulatedFleet.IDLE_SAMPLE_MILLIS, IDLE);
     }
 
     private void wakeAt(long at) {

@@ -23,7 +23,7 @@ public final class MeasureNames {
     /// Measures that only some runs have.
     private static final Pattern OPTIONAL =
             Pattern.compile(
-                    "replacements|totalEnergyKwh|(recordedWaitSeconds|waitSecondsBy(Priority\\.(low|normal|high)|Size\\.(small|large)))\\.(mean|p50|p90|p95|p99)");
+                    "replacements|totalEnergyKwh|idleGpuHours|jobsReclaimed|(recordedWaitSeconds|waitSecondsBy(Priority\\.(low|normal|high)|Size\\.(small|large)))\\.(mean|p50|p90|p95|p99)");
 
     /// Measures whose names come from the run.
     private static final Pattern NAMED =

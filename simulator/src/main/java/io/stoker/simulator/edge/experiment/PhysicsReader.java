@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.experiment;
 
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.physics.Heat;
+import io.stoker.simulator.physics.IdleJobs;
 import io.stoker.simulator.physics.LateNodes;
 import io.stoker.simulator.physics.Physics;
 import io.stoker.simulator.physics.PhysicsBuilder;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 /// reload: {size: 10, rack: 8, remote: 2}        # 1e9 bytes a GPU, 1e9 bytes a second
 /// replacement: {stall: 30s, load: 1m}           # see ReplacementTimes
 /// powerCaps: {curve: V100, hostWatts: 2000}     # see PowerCaps
+/// idle: {jobs: 0.2, part: 0.5}                  # see IdleJobs
 /// carbon: surf-2022                             # see CarbonReader
 /// late: {nodes: 16, after: 1h, every: 1m}       # the last nodes of the cluster join later
 /// ```
@@ -37,7 +39,9 @@ final class PhysicsReader {
 
     /// Those, and what else an experiment's world has.
     static final List<String> KEYS =
-            Stream.concat(MACHINE_KEYS.stream(), Stream.of("carbon", "late", "reload", "powerCaps"))
+            Stream.concat(
+                            MACHINE_KEYS.stream(),
+                            Stream.of("carbon", "late", "reload", "powerCaps", "idle"))
                     .toList();
 
     private PhysicsReader() {}
@@ -49,6 +53,7 @@ final class PhysicsReader {
                 PhysicsBuilder.builder(machines(fields, traces))
                         .late(late(fields, nodes))
                         .powerCaps(powerCaps(fields))
+                        .idle(idle(fields))
                         .build();
         Physics machines = reload(fields).map(plain::withReload).orElse(plain);
         return CarbonReader.read(fields, traces, folder).map(machines::withCarbon).orElse(machines);
@@ -82,6 +87,15 @@ final class PhysicsReader {
                                 own.watts("hostWatts", 100_000)
                                         .orElseThrow(
                                                 () -> missing(own, "powerCaps", "hostWatts"))));
+    }
+
+    private static Optional<IdleJobs> idle(Section fields) {
+        return fields.section("idle", List.of("jobs", "part"), "{jobs: 0.2, part: 0.5}")
+                .map(own ->
+                        new IdleJobs(
+                                own.number("jobs", 0, 1)
+                                        .orElseThrow(() -> missing(own, "idle", "jobs")),
+                                own.number("part", 0, 1).orElse(0.5)));
     }
 
     private static Optional<Heat> heat(Section fields) {

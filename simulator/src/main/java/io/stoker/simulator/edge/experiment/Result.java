@@ -187,6 +187,10 @@ public record Result(
         all.put("costDollars", measures.costDollars());
         all.put("carbonKg", measures.carbonKg());
         all.put("wearHours", measures.wearHours());
+        if (measures.idleGpuHours().isPresent()) {
+            all.put("idleGpuHours", measures.idleGpuHours());
+            all.put("jobsReclaimed", OptionalDouble.of(measures.jobsReclaimed()));
+        }
         measures.totalEnergyKwh()
                 .ifPresent(kwh -> all.put("totalEnergyKwh", OptionalDouble.of(kwh)));
     }

@@ -120,6 +120,11 @@ public final class ReportPage {
                 .ifPresent(it -> figure("energy of the GPUs", Plain.number(it) + " kWh"));
         measures.totalEnergyKwh()
                 .ifPresent(it -> figure("energy with hosts", Plain.number(it) + " kWh"));
+        measures.idleGpuHours()
+                .ifPresent(it -> {
+                    figure("idle GPU-hours", Plain.number(it));
+                    figure("idle jobs stopped", Plain.number(measures.jobsReclaimed()));
+                });
         measures.costDollars()
                 .ifPresent(it -> figure("held GPU time costs", "$" + Plain.number(it)));
         measures.carbonKg().ifPresent(it -> figure("carbon dioxide", Plain.number(it) + " kg"));

@@ -100,6 +100,9 @@ class PhysicsReaderTest {
             delimiter = '|',
             textBlock =
                     """
+                    powerCaps: {curve: A40}              | key "hostWatts" is missing
+                    powerCaps: {curve: H100}             | "H100" is unknown
+                    idle: {jobs: 20}                     | jobs: expected
                     heat: warm                           | heat: expected a section such as {inlet: 27}
                     heat: {inlet: 55, limit: 60}         | heat.limit: expected at least 72.0 °C
                     heat: {outlet: 55}                   | unknown key "outlet"
