@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +124,7 @@ public final class History implements AutoCloseable {
 
     /// The writer only begins the transaction, so a slow report delays no write.
     UsageQuery.Report usage(
-            UsageQuery query, List<String> queues, IntFunction<List<WorkerTotal>> totals) {
+            UsageQuery query, List<String> queues, Map<Integer, List<WorkerTotal>> totals) {
         return read(connection -> {
             if (config.shared()) {
                 new Sql("set transaction isolation level repeatable read").run(connection);
@@ -156,13 +155,13 @@ public final class History implements AutoCloseable {
             ClusterState state,
             UsageQuery query,
             List<String> queues,
-            IntFunction<List<WorkerTotal>> totals) {
+            Map<Integer, List<WorkerTotal>> totals) {
         long now = Math.max(clock.getAsLong(), state.lastAt());
         List<Booking> running = state.openBookings(now);
         Prices prices = state.prices();
         var measured = new ArrayList<MeasuredBooking>();
         for (var node : state.nodes()) {
-            UseDecisions.unbooked(state, node.id(), totals.apply(node.id()))
+            UseDecisions.unbooked(state, node.id(), totals.getOrDefault(node.id(), List.of()))
                     .forEach((worker, added) -> measured.add(worker.booking(node, added, now)));
         }
         return connection -> {

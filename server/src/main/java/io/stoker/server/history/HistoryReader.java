@@ -8,10 +8,10 @@ import io.stoker.protocol.SnapshotCodec;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /// Reads the history for one caller, on the caller's thread. Every method may throw
@@ -220,11 +220,11 @@ public final class HistoryReader {
     ///
     /// @throws IllegalArgumentException when there are too many groups
     public UsageQuery.Report usage(UsageQuery query) {
-        return usage(query, _ -> List.of());
+        return usage(query, Map.of());
     }
 
     /// @param totals what each node has measured, which may be more than is booked
-    public UsageQuery.Report usage(UsageQuery query, IntFunction<List<WorkerTotal>> totals) {
+    public UsageQuery.Report usage(UsageQuery query, Map<Integer, List<WorkerTotal>> totals) {
         return history.usage(query, queues, totals);
     }
 

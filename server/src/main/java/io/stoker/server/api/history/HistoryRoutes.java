@@ -7,7 +7,9 @@ import io.stoker.api.history.UsageReport;
 import io.stoker.model.AccessRole;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
+import io.stoker.model.NodeImage;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.cost.MeasuredTotals;
@@ -24,12 +26,14 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.TimeRange;
 import io.stoker.server.port.Controller;
+import io.stoker.server.view.Views;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /// `/api/v1/usage`, and all attempts of a job.
 public record HistoryRoutes(Controller controller) implements ResourceApi {
@@ -124,7 +128,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                                             range.zone(),
                                             asked.value("user"),
                                             asked.value("queue")),
-                                    controller.views()::totals);
+                                    totals());
         } catch (IllegalArgumentException tooMany) {
             throw Problem.parameter("by", String.valueOf(tooMany.getMessage()));
         }
@@ -208,5 +212,11 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
 
     private static double hours(long gpuTime) {
         return GpuTime.gpuSeconds(gpuTime) / 3_600;
+    }
+
+    private Map<Integer, List<WorkerTotal>> totals() {
+        Views views = controller.views();
+        return views.nodes().stream()
+                .collect(Collectors.toMap(NodeImage::id, node -> views.totals(node.id())));
     }
 }
