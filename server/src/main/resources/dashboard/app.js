@@ -94,7 +94,7 @@ class App extends Part {
       return html`<div class="empty"><b>There is no screen “${screen}”</b>
         <a class="quiet-link" href="#/overview">Go to the overview</a></div>`;
     }
-    if (this.failed) return html`<div class="problem" role="alert"><b>This screen did not load</b><br>${this.failed}</div>`;
+    if (this.failed && !this.loaded.has(screen)) return html`<div class="problem" role="alert"><b>This screen did not load</b><br>${this.failed}</div>`;
     return this.loaded.has(screen) ? known.view(argument) : '';
   }
 

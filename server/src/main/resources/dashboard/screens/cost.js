@@ -75,6 +75,9 @@ function periods(step) {
 /** @type {(label: string, value: string, note: string) => unknown} */
 const tile = (label, value, note) => html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><dd><small>${note}</small></dd></div>`;
 
+/** @type {(label: string, value: number | null, unit: string) => unknown} */
+const measuredTile = (label, value, unit) => (typeof value === 'number' ? tile(label, amount(value), unit) : tile(label, 'unknown', 'not measured'));
+
 /** Waste and goodput are shares of different totals, so they do not add up to 100%. */
 function wasteNote() {
   const { cluster } = /** @type {{cluster?: Cluster}} */ (live);
@@ -136,9 +139,9 @@ class CostScreen extends Part {
       ${gaps.map((gap) => warningMark(`The history has a gap ${gap.from ? `from ${new Date(gap.from).toLocaleString()} ` : ''}until ${new Date(gap.until).toLocaleString()}.`))}
       <dl class="headline cost">${tile('Now', perSecond === null ? 'unknown' : `${dollars(perSecond * 3600)}/h`, perSecond === null ? 'no price' : `${dollars(perSecond)} a second`)}
         ${tile('Cost', dollars(total.costDollars), `${amount(total.gpuHours)} GPU-hours`)}
-        ${tile('Wasted', dollars(total.wastedDollars), `${percent(total.wastedRatio, 1)} of all GPU time in this range`)}
-        ${tile('Idle', measured(total.idleGpuHours), 'GPU-hours held without load')}
-        ${tile('Measured energy', measured(total.measuredEnergyKwh, 'kWh'), 'of GPUs with a sensor')}
+        ${tile('Wasted', dollars(total.wastedDollars), `${percent(total.wastedRatio, 1)} of GPU time`)}
+        ${measuredTile('Idle', total.idleGpuHours, 'GPU-hours')}
+        ${measuredTile('Measured energy', total.measuredEnergyKwh, 'kWh')}
         ${tile('Energy', `${amount(total.energyKwh)} kWh`, total.carbonKg === null ? 'estimated' : `${amount(total.carbonKg)} kg CO₂, estimated`)}</dl>
       <div class="stack">${wasteNote()}<section class="panel"><header><h2>Billing heat map</h2><span class="grow"></span>
           ${items.length > MAX_MAP_ROWS ? `top ${MAX_MAP_ROWS} of ${count(items.length)}` : nothing}</header>

@@ -74,7 +74,7 @@ class JobScreen extends Part {
     const workers = presentWorkers(status.workers);
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
     // Keyed, so that no part keeps the state of the job before.
-    return keyed(job.metadata.id, html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning)}
+    return keyed(job.metadata.id, html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning && `Idle job: ${status.gpuUse.idleWarning}.`)}
       ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
       <div class="job">
         <div class="stack">

@@ -35,7 +35,7 @@ class OverviewScreen extends Part {
       '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', signal), 2_000);
     this.active = new Fresh(this, (signal) => get(
       '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', signal), 2_000);
-    this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${new Date(dayStart()).toISOString()}`, signal), 15_000);
+    this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${new Date(dayStart()).toISOString()}`, signal), 60_000);
     this.budgets = new Fresh(this, (signal) => get('/api/v1/power-budgets?limit=1000', signal), 30_000);
     this.past = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=400', signal)).items));
   }
@@ -66,7 +66,7 @@ class OverviewScreen extends Part {
 
   powerWarnings() {
     const warned = (this.budgets.value?.items ?? []).filter((one) => one.warning);
-    return html`${warned.slice(0, MAX_WARNINGS).map((one) => warningMark(`Power budget of ${one.domain || 'the cluster'}: ${one.warning}`))}
+    return html`${warned.slice(0, MAX_WARNINGS).map((one) => warningMark(`Power budget of ${one.domain || 'the cluster'} ${one.warning}`))}
       ${warningMark(warned.length > MAX_WARNINGS && `${count(warned.length)} power budgets have a warning.`)}`;
   }
 

@@ -442,7 +442,7 @@ class DashboardBrowserIT {
         show("cost");
         page.waitForSelector(".billing [data-kind=cost][title^='language']");
         page.waitForSelector("[data-waste]:has-text('a goodput of')");
-        assertThat(page.textContent("[data-stat=idle]")).isEqualTo("not measured");
+        assertThat(page.textContent("[data-stat=idle]")).isEqualTo("unknown");
         assertThat(page.textContent("[data-stat=cost]")).matches("\\$[0-9,.]+");
         demo.send("DELETE", "/api/v1/prices/gpu:*", "");
         page.waitForSelector(".billing [data-kind=unpriced]");
