@@ -66,18 +66,7 @@ public final class ScriptDraw {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }
         UpgradeDraw.addTo(script.steps, script.draw);
-        if (seed % 13 == 12) {
-            script.reruns();
-        }
-        if (seed % 11 == 3 || seed % 11 == 6) {
-            script.steps.addAll(new ShareDraw(script.draw).tiers());
-        }
-        if (seed % 11 == 6 || seed % 11 == 9) {
-            script.steps.addAll(new ShareDraw(script.draw).sweep("default"));
-        }
-        if (seed % 17 == 2 || seed % 17 == 11) {
-            script.steps.addAll(new UseDraw(script.draw).steps());
-        }
+        script.rareFeatures(seed);
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -422,6 +411,21 @@ public final class ScriptDraw {
             if (words[0].equals("submit") && draw.chance(0.5)) {
                 steps.add(new Step(step.seconds() + 200 + draw.below(1_200), "rerun " + words[1]));
             }
+        }
+    }
+
+    private void rareFeatures(long seed) {
+        if (seed % 13 == 12) {
+            reruns();
+        }
+        if (seed % 11 == 3 || seed % 11 == 6) {
+            steps.addAll(new ShareDraw(draw).tiers());
+        }
+        if (seed % 11 == 6 || seed % 11 == 9) {
+            steps.addAll(new ShareDraw(draw).sweep("default"));
+        }
+        if (seed % 17 == 2 || seed % 17 == 11) {
+            steps.addAll(new UseDraw(draw).steps());
         }
     }
 }

@@ -87,13 +87,7 @@ final class JobEvolver {
             case Event.GangGrown e -> ResizeEvolver.grown(state, at, live(job), e);
             case Event.GangShrunk e -> ResizeEvolver.shrunk(state, at, live(job), e);
             case ReplacementEvent e -> ResizeEvolver.changed(state, at, attempt(job, e.epoch()), e);
-            case UseEvent.UseRecorded e ->
-                    Ledger.measure(state, at, worker(job, e.epoch(), e.rank()), e.added());
-            case UseEvent.WorkerGrown e ->
-                    Ledger.grow(state, at, live(job).at(e.to().rank()), e.to());
-            case UseEvent.JobIdle _ -> respecify(state, job, IdleRule.withWarnedAt(job.spec, at));
-            case UseEvent.IdleWarningCleared _ ->
-                    respecify(state, job, IdleRule.withWarnedAt(job.spec, 0));
+            case UseEvent e -> used(state, at, job, e);
             case PodEvent e -> PodEvolver.evolve(state, at, job, e);
             case Event.CheckpointReported e ->
                     CheckpointEvolver.reported(state, job, attempt(job, e.epoch()), at, e);
@@ -386,5 +380,17 @@ final class JobEvolver {
 
     private static Worker worker(Job job, long epoch, int rank) {
         return attempt(job, epoch).at(rank);
+    }
+
+    private static void used(ClusterState state, long at, Job job, UseEvent event) {
+        switch (event) {
+            case UseEvent.UseRecorded e ->
+                    Ledger.measure(state, at, worker(job, e.epoch(), e.rank()), e.added());
+            case UseEvent.WorkerGrown e ->
+                    Ledger.grow(state, at, live(job).at(e.to().rank()), e.to());
+            case UseEvent.JobIdle _ -> respecify(state, job, IdleRule.withWarnedAt(job.spec, at));
+            case UseEvent.IdleWarningCleared _ ->
+                    respecify(state, job, IdleRule.withWarnedAt(job.spec, 0));
+        }
     }
 }
