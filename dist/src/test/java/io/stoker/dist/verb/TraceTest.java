@@ -83,7 +83,7 @@ class TraceTest {
                 .contains("--from: expected one of")
                 .contains("sacct");
         assertThat(shell.run("trace", "fit", "notes.txt", "--from", "sacct").err())
-                .contains("expected a column JobID");
+                .contains("a column for submit");
         assertThat(shell.run("trace", "convert", "gone.csv").code()).isEqualTo(ExitCode.NOT_FOUND);
         Files.createDirectory(folder.resolve("empty"));
         assertThat(shell.run("trace", "convert", "empty").err()).contains("empty");

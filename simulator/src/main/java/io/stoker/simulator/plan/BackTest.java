@@ -186,4 +186,16 @@ public record BackTest(
         return direction(overall.recorded().mean(), overall.simulated().mean()) < 0
                 || direction(overall.recorded().p90(), overall.simulated().p90()) < 0;
     }
+
+    /// {@return a sentence, with a space before it, on the half that nothing is fitted to}
+    String secondHalf() {
+        if (byHalf.isEmpty() || byHalf.get(1).recorded().p90() == 0) {
+            return "";
+        }
+        Line half = byHalf.get(1);
+        return " On the second half, the mean is off by %s and the 90th percentile by %s."
+                .formatted(
+                        Line.error(half.recorded().mean(), half.simulated().mean()),
+                        Line.error(half.recorded().p90(), half.simulated().p90()));
+    }
 }

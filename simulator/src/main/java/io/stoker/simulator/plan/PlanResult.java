@@ -21,7 +21,25 @@ public record PlanResult(
         List<Variant> variants,
         Optional<BackTest> backTest,
         List<String> assumptions,
-        List<String> notices) {
+        List<String> notices,
+        Optional<Today> today) {
+    /// The constructor of release 0.3.0.
+    public PlanResult(
+            String name,
+            List<Goal> goals,
+            Axis axis,
+            List<Variant> variants,
+            Optional<BackTest> backTest,
+            List<String> assumptions,
+            List<String> notices) {
+        this(name, goals, axis, variants, backTest, assumptions, notices, Optional.empty());
+    }
+
+    /// {@return sentences on the recorded cluster, and on other rules for it}
+    public List<String> findings() {
+        return today.map(Today::findings).orElse(List.of());
+    }
+
     /// The search under some settings.
     public record Variant(Map<String, String> settings, Search search) {}
 
@@ -61,8 +79,11 @@ public record PlanResult(
         search.answer()
                 .ifPresent(point -> {
                     remarks.add(
-                            "95 %% interval over the seeds, without the error of the model: %s."
-                                    .formatted(interval(search)));
+                            (today.isPresent()
+                                            ? "With the back-test's error: "
+                                            : "95 % interval over the seeds, without the error of the model: ")
+                                    + interval(search)
+                                    + ".");
                     if (point.value() == axis.min() && axis.min() > 1) {
                         remarks.add("That is the start of the range, so less may be enough.");
                     }
@@ -96,6 +117,7 @@ public record PlanResult(
                         "In the back-test, "
                                 + test.verdict()
                                 + "."
+                                + test.secondHalf()
                                 + (test.understates()
                                         ? " The answer may therefore be too low."
                                         : ""))

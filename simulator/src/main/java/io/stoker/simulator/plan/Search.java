@@ -1,5 +1,6 @@
 package io.stoker.simulator.plan;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,15 +17,18 @@ public final class Search {
     private static final int BUDGET = 10;
 
     private static final int SURVEY_PARTS = 4;
+    private static final int WIDENING_BUDGET = 3;
 
     private final List<Goal> goals;
     private final LongFunction<Point> simulate;
     private final NavigableMap<Long, Point> tried = new TreeMap<>();
+    private final List<List<Goal>> bounds = new ArrayList<>();
     private boolean contiguous;
     private long min;
 
     public Search(List<Goal> goals, LongFunction<Point> simulate) {
         this.goals = goals;
+        bounds.add(goals);
         this.simulate = simulate;
     }
 
@@ -64,9 +68,22 @@ public final class Search {
         return this;
     }
 
+    /// Widens the interval to the answer for other bounds, which stand for an error of the model.
+    public void widen(List<Goal> others) {
+        bounds.add(others);
+        if (contiguous && answer().isPresent()) {
+            narrow(others, 0, tried.size() + WIDENING_BUDGET);
+            narrow(0, Integer.MAX_VALUE);
+        }
+    }
+
     private void narrow(int caution, int budget) {
+        narrow(goals, caution, budget);
+    }
+
+    private void narrow(List<Goal> wanted, int caution, int budget) {
         while (tried.size() < budget
-                && least(caution).orElse(null) instanceof Point high
+                && least(wanted, caution).orElse(null) instanceof Point high
                 && high.value() - below(high.value()) > 1) {
             at(Math.floorDiv(below(high.value()) + high.value(), 2));
         }
@@ -80,8 +97,8 @@ public final class Search {
         return tried.computeIfAbsent(value, simulate::apply);
     }
 
-    private Optional<Point> least(int caution) {
-        return tried.values().stream().filter(point -> point.meets(goals, caution)).findFirst();
+    private Optional<Point> least(List<Goal> wanted, int caution) {
+        return tried.values().stream().filter(point -> point.meets(wanted, caution)).findFirst();
     }
 
     public List<Point> points() {
@@ -89,17 +106,24 @@ public final class Search {
     }
 
     public Optional<Point> answer() {
-        return least(0);
+        return least(goals, 0);
     }
 
     /// {@return the least value that the 95 % intervals do not rule out}
     public Optional<Long> low() {
-        return least(-1).map(point -> contiguous ? below(point.value()) + 1 : point.value());
+        return bounds.stream()
+                .flatMap(one -> least(one, -1).stream())
+                .map(point -> contiguous ? below(point.value()) + 1 : point.value())
+                .min(Long::compare);
     }
 
     /// {@return the least value whose whole intervals meet the goals}
     public Optional<Long> high() {
-        return least(1).map(Point::value);
+        return bounds.stream()
+                .map(one -> least(one, 1))
+                .max(Comparator.comparingLong(one -> one.map(Point::value).orElse(Long.MAX_VALUE)))
+                .orElseThrow()
+                .map(Point::value);
     }
 
     /// {@return the tried values on both sides of the answer}

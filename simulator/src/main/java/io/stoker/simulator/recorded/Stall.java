@@ -72,8 +72,27 @@ public record Stall(long fromMillis, long untilMillis) {
         return capacity;
     }
 
+    /// {@return whether most of the time of these stalls ended with the cluster half empty} Gaps in
+    /// a busy cluster come from limits and reservations, which a replay has itself.
+    public static boolean mostlyIdle(List<Stall> stalls, List<Run> runs) {
+        long capacity = capacityMilli(runs);
+        Load load = Load.of(runs);
+        return stalls.stream()
+                        .mapToLong(one ->
+                                2 * load.at(one.untilMillis() - 1) < capacity
+                                        ? one.millis()
+                                        : -one.millis())
+                        .sum()
+                > 0;
+    }
+
     /// The GPUs that are held from each time on.
-    private record Load(long[] times, long[] held) {
+    record Load(long[] times, long[] held) {
+        long at(long time) {
+            int found = Arrays.binarySearch(times, time);
+            return found == -1 ? 0 : held[found < 0 ? -found - 2 : found];
+        }
+
         static Load of(List<Run> runs) {
             long[] times =
                     runs.stream()

@@ -16,6 +16,7 @@ import io.stoker.simulator.edge.plan.PlanJson;
 import io.stoker.simulator.edge.plan.PlanRun;
 import io.stoker.simulator.edge.plan.PlanSource;
 import io.stoker.simulator.edge.plan.Question;
+import io.stoker.simulator.edge.plan.RecordFit;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.edge.trace.TraceFormat;
@@ -27,12 +28,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker plan`: the least nodes, quota, spares or checkpoint interval that meet a goal.
 public final class PlanVerb extends NamedVerb {
+    private static final String COLUMNS = "workload.columns.";
+
     public PlanVerb() {
         super(
                 "plan",
@@ -75,6 +81,8 @@ public final class PlanVerb extends NamedVerb {
                     Question.read(
                             arguments.texts("--goal"),
                             SimulateVerb.pairs(arguments.texts("--vary"), "--vary"));
+            PlanRun.Watcher watcher =
+                    watching(question, arguments.has("-q"), interruption, session);
             var run =
                     new PlanRun(
                             question,
@@ -83,10 +91,8 @@ public final class PlanVerb extends NamedVerb {
                                     .whole("--threads", 1, 1_024)
                                     .map(Long::intValue)
                                     .orElse(Runtime.getRuntime().availableProcessors()),
-                            watching(question, arguments.has("-q"), interruption, session));
-            PlanSource source =
-                    source(arguments, session)
-                            .with(SimulateVerb.pairs(arguments.texts("--set"), "--set"));
+                            watcher);
+            PlanSource source = source(arguments, session, run, watcher);
             PlanResult plan =
                     run.run(SimulateVerb.fitted(source, arguments, interruption, session));
             Listing.printDocument(
@@ -119,32 +125,55 @@ public final class PlanVerb extends NamedVerb {
         }
     }
 
-    private static PlanSource source(Arguments arguments, Session session) {
+    private static PlanSource source(
+            Arguments arguments, Session session, PlanRun run, PlanRun.Watcher watcher) {
+        Map<String, String> settings = SimulateVerb.pairs(arguments.texts("--set"), "--set");
         TraceFolder traces = SimulateVerb.traces(session);
         if (arguments.positionals().isEmpty()) {
             StateImage state = WhatIfSource.live(arguments, session);
             return PlanSource.ofCluster(
-                    traces, state, Math.max(state.lastAt(), System.currentTimeMillis()));
+                            traces, state, Math.max(state.lastAt(), System.currentTimeMillis()))
+                    .with(settings);
         }
         String name = arguments.only("experiment or trace");
         Path file = session.path(name);
         if (name.matches("(?i).*\\.ya?ml")) {
-            return PlanSource.ofExperiment(traces, file);
+            return RecordFit.rules(
+                    PlanSource.ofExperiment(traces, file).with(settings), settings.keySet());
         }
-        return PlanSource.ofTrace(
-                traces,
-                Files.exists(file)
-                        ? new TraceSource(
-                                file,
-                                Files.isDirectory(file)
-                                        ? TraceFormat.JOURNAL
-                                        : TraceFormat.of(file))
-                        : TraceSource.preset(name, traces)
-                                .orElseThrow(() ->
-                                        new CliFailure(
-                                                ExitCode.NOT_FOUND,
-                                                "there is no file and no published trace "
-                                                        + name)));
+        if (settings.keySet().stream()
+                .allMatch(key -> key.startsWith(COLUMNS) || key.startsWith("prices."))) {
+            run.takeAsRecorded();
+        }
+        PlanSource source =
+                RecordFit.rules(
+                        PlanSource.ofTrace(traces, trace(name, file, traces, settings), settings),
+                        settings.keySet());
+        boolean ordered =
+                Stream.concat(arguments.texts("--set").stream(), arguments.texts("--vary").stream())
+                        .anyMatch(pair -> pair.matches("(order|userShare|strict|engine)=.*"));
+        return ordered ? source : RecordFit.policy(source, watcher);
+    }
+
+    private static TraceSource trace(
+            String name, Path file, TraceFolder traces, Map<String, String> settings) {
+        if (!Files.exists(file)) {
+            return TraceSource.preset(name, traces)
+                    .orElseThrow(() ->
+                            new CliFailure(
+                                    ExitCode.NOT_FOUND,
+                                    "there is no file and no published trace " + name));
+        }
+        Map<String, String> columns = new TreeMap<>();
+        settings.forEach((key, value) -> {
+            if (key.startsWith(COLUMNS)) {
+                columns.put(key.substring(COLUMNS.length()), value);
+            }
+        });
+        return TraceSource.of(
+                file,
+                Optional.of(TraceFormat.JOURNAL).filter(_ -> Files.isDirectory(file)),
+                columns);
     }
 
     private static PlanRun.Watcher watching(
@@ -184,6 +213,7 @@ public final class PlanVerb extends NamedVerb {
                     session);
         }
         session.out().println();
+        plan.findings().forEach(session.out()::println);
         session.out().println(plan.trust());
         session.out().flush();
         plan.assumptions().forEach(line -> session.say("assumed: " + line));

@@ -43,6 +43,11 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
                         + String.join(", ", TraceFormat.words())
                         + ".",
                 "--from");
+        Options.texts(
+                spec,
+                "KEY=COLUMN",
+                "What a column of a job table means, such as submit=created or limit=wall:min.",
+                "--columns");
         Options.text(
                 spec,
                 "N",
@@ -84,7 +89,11 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
             if (Files.isDirectory(file)) {
                 source = new TraceSource(file, TraceFormat.JOURNAL);
             } else if (Files.exists(file)) {
-                source = new TraceSource(file, from.orElseGet(() -> TraceFormat.of(file)));
+                source =
+                        TraceSource.of(
+                                file,
+                                from,
+                                SimulateVerb.pairs(arguments.texts("--columns"), "--columns"));
             } else {
                 source =
                         TraceSource.preset(name, SimulateVerb.traces(session))

@@ -61,7 +61,13 @@ final class RecordedReader {
             Replay replay,
             List<String> notices) {
         TraceRead<RecordedJob> read =
-                source.recorded(fields.text("gpuType").orElse(GavelTrace.V100));
+                source.recorded(
+                        fields.text("gpuType").orElse(GavelTrace.V100),
+                        Math.max(1, room.gpusPerNode()));
+        // The recorded scheduler saw the limits, and not the run times.
+        boolean limits =
+                source.format().isTable()
+                        && read.rows().stream().anyMatch(job -> job.limitMillis() > 0);
         notices.addAll(read.notices());
         boolean gpusApart =
                 fields.oneOf("gang", List.of("nodes", "gpus")).orElse("nodes").equals("gpus");
@@ -71,7 +77,7 @@ final class RecordedReader {
                         estimate(fields),
                         fields.positive("stretch", 1_000).orElse(1),
                         admission(fields),
-                        fields.text("estimate").filter("limit"::equals).isPresent());
+                        fields.text("estimate").map("limit"::equals).orElse(limits));
         long most = fields.whole("jobs", 1, Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
         List<RecordedJob> first =
                 room.fitting(fields, read.rows(), job -> 1_000L * job.gpus(), notices).stream()

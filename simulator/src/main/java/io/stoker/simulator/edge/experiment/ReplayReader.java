@@ -8,12 +8,14 @@ import io.stoker.spec.document.Quantities;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// Reads the keys `details` and `stalls` of a trace, and applies them to its jobs.
+/// Reads the keys that say how a trace is replayed, and applies them to its jobs.
 final class ReplayReader {
-    static final List<String> KEYS = List.of("details", "stalls");
+    static final List<String> KEYS =
+            List.of("details", "stalls", "maxJobsPerUser", "maxGpusPerUser");
 
     private ReplayReader() {}
 
@@ -35,6 +37,11 @@ final class ReplayReader {
                         fields.truth("details").orElse(true),
                         all.getFirst() instanceof RecordedJob,
                         off ? 0 : fields.duration("stalls").orElse(0));
+        OptionalLong maxJobs = fields.whole("maxJobsPerUser", 0, 1_000_000);
+        OptionalLong maxGpus = fields.whole("maxGpusPerUser", 0, 1_000_000);
+        if (maxJobs.isPresent() || maxGpus.isPresent()) {
+            replay.limitUsers(maxGpus.orElse(0), (int) maxJobs.orElse(0));
+        }
         List<Optional<JobDetails>> details =
                 replay.fit(chosen.stream().map(row).toList(), rules, notices);
         try {

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.simulator.edge.replay.Replay;
+import io.stoker.simulator.edge.table.JobColumn;
 import io.stoker.simulator.edge.trace.GavelTrace;
 import io.stoker.simulator.edge.trace.OpenbTrace;
 import io.stoker.simulator.edge.trace.TraceException;
@@ -17,8 +18,10 @@ import io.stoker.spec.document.Tree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Reads the `workload` of an experiment: `{trace: NAME | FILE}` or `{generate: poisson, ...}`, see
@@ -39,7 +42,7 @@ final class WorkloadReader {
     private static final List<String> OPENB_KEYS = List.of("inflate", "arrival", "duration", "mix");
     private static final List<String> TRACE_KEYS =
             Stream.of(
-                            List.of("trace", "swf", "format", "tooLarge", "topology"),
+                            List.of("trace", "swf", "format", "columns", "tooLarge", "topology"),
                             OPENB_KEYS,
                             RecordedReader.KEYS,
                             ReplayReader.KEYS)
@@ -148,7 +151,13 @@ final class WorkloadReader {
         }
         Optional<TraceFormat> named =
                 fields.oneOf("format", TraceFormat.words()).flatMap(TraceFormat::named);
-        return new TraceSource(file, named.orElseGet(() -> TraceFormat.of(file)));
+        Map<String, String> columns = new TreeMap<>();
+        fields.section("columns", JobColumn.keys(), "{submit: created, limit: \"wall:min\"}")
+                .ifPresent(given ->
+                        JobColumn.keys()
+                                .forEach(one ->
+                                        given.text(one).ifPresent(text -> columns.put(one, text))));
+        return TraceSource.of(file, named, columns);
     }
 
     private static void refuse(Section fields, List<String> keys, String why) {

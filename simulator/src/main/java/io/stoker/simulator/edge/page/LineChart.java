@@ -25,6 +25,7 @@ final class LineChart {
     private final Scale across;
     private final Scale up;
     private final boolean time;
+    private final Markup marks = new Markup();
     private boolean timeUp;
     private OptionalDouble goal = OptionalDouble.empty();
     private final DoubleFunction<String> upWords;
@@ -50,6 +51,18 @@ final class LineChart {
         return this;
     }
 
+    /// Marks one point that belongs to no curve.
+    void mark(double at, double value, String label) {
+        boolean left = across.place(at) > 0.5;
+        marks.raw("<circle r=\"5\" fill=\"currentColor\" cx=\"")
+                .at(x(at))
+                .raw("\" cy=\"")
+                .at(y(value));
+        marks.raw("\"/><text text-anchor=\"" + (left ? "end" : "start") + "\" x=\"")
+                .at(x(at) + (left ? -10 : 10));
+        marks.raw("\" y=\"").at(y(value) + 2).raw("\">").text(label).raw("</text>");
+    }
+
     /// Draws up to four curves, with a legend where there are several.
     ///
     /// @param summary what the picture shows, for those who cannot see it
@@ -69,7 +82,7 @@ final class LineChart {
         for (int i = 0; i < curves.size(); i++) {
             curve(out, curves.get(i), "abcd".charAt(i % 4));
         }
-        out.raw("</svg>");
+        out.raw(marks + "</svg>");
         if (curves.size() > 1) {
             out.raw("<p class=\"legend\">");
             for (int i = 0; i < curves.size(); i++) {

@@ -9,6 +9,7 @@ import io.stoker.simulator.plan.Point;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Gatherers;
 
 /// A plan as one page that needs no other file: the answer first, then what it rests on.
@@ -31,8 +32,9 @@ public final class PlanPage {
         out.begin(plan.name() + " · Stoker, simulated plan");
         out.element("p", "class=\"muted\"", "A simulated plan for " + plan.name());
         out.element("h1", "", plan.headline(plan.chosen()));
-        out.element("p", "class=\"lead\"", plan.goal())
-                .element("p", "class=\"lead\"", plan.trust());
+        out.element("p", "class=\"lead\"", plan.goal());
+        plan.findings().forEach(line -> out.element("p", "class=\"lead\"", line));
+        out.element("p", "class=\"lead\"", plan.trust());
         out.raw("<div class=\"figures\">");
         plan.chosen().search().answer().ifPresent(this::figures);
         out.raw("</div><div class=\"charts\">");
@@ -79,6 +81,11 @@ public final class PlanPage {
                         .flatMapToDouble(curve -> Arrays.stream(curve.ys()))
                         .summaryStatistics();
         values.accept(goal.bound());
+        Optional<Double> recorded =
+                plan.today()
+                        .filter(_ -> plan.axis().name().equals("nodes"))
+                        .map(today -> today.recorded().get(goal.measure()));
+        recorded.ifPresent(values::accept);
         boolean time = goal.measure().contains("Seconds");
         double margin = (values.getMax() - values.getMin()) / 10;
         // Waits grow by orders of magnitude as a cluster fills.
@@ -92,16 +99,25 @@ public final class PlanPage {
                                         values.getMax() + margin,
                                         false);
         Axis axis = plan.axis();
+        long today = recorded.isPresent() ? plan.today().orElseThrow().nodes() : axis.min();
         var chart =
                 new LineChart(
                                 new Scale(
-                                        axis.min(),
-                                        Math.max(axis.max(), axis.min() + 1),
+                                        Math.min(axis.min(), today),
+                                        Math.max(Math.max(axis.max(), today), axis.min() + 1),
                                         axis.time()),
                                 up,
                                 axis.time(),
                                 value -> Plain.measure(goal.measure(), value))
                         .withGoal(goal.bound());
+        recorded.ifPresent(value ->
+                chart.mark(
+                        today,
+                        value,
+                        "today: %s, recorded %s"
+                                .formatted(
+                                        Plural.of(today, "node"),
+                                        Plain.measure(goal.measure(), value))));
         String title = "The %s, by %s".formatted(goal.label(), axis.name());
         out.raw("<section>").element("h2", "", title);
         (time ? chart.ofTimes() : chart).draw(out, title, curves);

@@ -69,7 +69,11 @@ final class WaitSections {
                         .toList();
         out.table(
                 BackTest.HEADINGS,
-                Stream.of(List.of(test.overall()), test.byHalf(), test.bySize(), queues)
+                Stream.of(
+                                List.of(test.overall()),
+                                test.byHalf().stream().limit(2).toList(),
+                                test.bySize(),
+                                queues)
                         .flatMap(List::stream)
                         .map(BackTest.Line::cells)
                         .toList());

@@ -67,7 +67,7 @@ final class Assumptions {
                         + prices(world)
                         + ".");
         all.add(
-                "Each result is the mean of %s. Intervals show only what differs between seeds, not the error of the model; a plain replay has none."
+                "Each result is the mean of %s. A ± shows what differs between seeds."
                         .formatted(Plural.of(seeds, "seed")));
         return all;
     }

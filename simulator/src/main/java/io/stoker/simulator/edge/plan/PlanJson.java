@@ -47,6 +47,7 @@ public final class PlanJson {
         root.set(
                 "backTest",
                 plan.backTest().<JsonNode>map(mapper::valueToTree).orElse(root.nullNode()));
+        root.set("today", plan.today().<JsonNode>map(mapper::valueToTree).orElse(root.nullNode()));
         root.set("assumptions", mapper.valueToTree(plan.assumptions()));
         return root.set("notices", mapper.valueToTree(plan.notices()));
     }

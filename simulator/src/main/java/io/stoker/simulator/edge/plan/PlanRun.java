@@ -7,14 +7,9 @@ import io.stoker.simulator.edge.experiment.Comparison;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.MeasureNames;
-import io.stoker.simulator.edge.experiment.Progress;
-import io.stoker.simulator.edge.experiment.ProgressListener;
 import io.stoker.simulator.edge.experiment.Resizing;
-import io.stoker.simulator.edge.experiment.Result;
-import io.stoker.simulator.edge.experiment.Simulation;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.plan.Axis;
-import io.stoker.simulator.plan.BackTest;
 import io.stoker.simulator.plan.Goal;
 import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.plan.PlanResult;
@@ -31,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -49,6 +45,9 @@ public final class PlanRun {
     /// The seeds of the current search: one, once the others have been seen to change nothing.
     private List<Long> needed;
 
+    private Optional<RecordCheck> record = Optional.empty();
+    private boolean unchanged;
+
     /// Is told how far a plan is.
     public interface Watcher {
         /// {@return who is told about the runs of one value}
@@ -66,12 +65,21 @@ public final class PlanRun {
         this.watcher = watcher;
     }
 
+    /// Says that jobs and hardware are the recorded ones, so a goal that the record met counts as
+    /// met.
+    public void takeAsRecorded() {
+        unchanged = true;
+    }
+
     /// @throws CancellationException when the watcher ends it
     public PlanResult run(PlanSource source) {
         List<Map<String, String>> policies = Comparison.variants(question.policies());
         // A mistake in any variant is reported before the first run.
         List<Experiment> largest =
                 policies.stream().map(settings -> load(source.with(settings), axis.max())).toList();
+        List<String> assumptions = new ArrayList<>(source.assumptions());
+        assumptions.addAll(Assumptions.of(largest.getFirst(), question, seeds.size()));
+        record = backTest(source, largest.getFirst(), assumptions);
         List<PlanResult.Variant> variants = new ArrayList<>();
         for (Map<String, String> settings : policies) {
             needed = seeds;
@@ -84,6 +92,7 @@ public final class PlanRun {
                             axis.time()
                                     ? search.scan(axis.times())
                                     : search.bisect(axis.min(), axis.max(), this::guesses)));
+            record.ifPresent(check -> check.withError().forEach(search::widen));
         }
         Set<String> notices = new LinkedHashSet<>();
         for (PlanResult.Variant variant : variants) {
@@ -93,46 +102,39 @@ public final class PlanRun {
                             .orElse(variant.search().points().getLast())
                             .notices());
         }
-        List<String> assumptions = new ArrayList<>(source.assumptions());
-        assumptions.addAll(Assumptions.of(largest.getFirst(), question, seeds.size()));
-        boolean recorded =
-                variants.getFirst()
-                                .search()
-                                .points()
-                                .getLast()
-                                .cell("recordedWaitSeconds.mean")
-                                .runs()
-                        > 0;
-        Optional<BackTest> backTest = recorded ? backTest(source, assumptions) : Optional.empty();
+        Optional<Experiment> inVain =
+                Optional.of(largest.getFirst())
+                        .filter(_ ->
+                                variesSize()
+                                        && variants.stream()
+                                                .allMatch(one -> one.search().answer().isEmpty()));
+        Function<Experiment, Point> simulate =
+                other -> measured(other, 0, 0, runs(source, other, "other rules"));
         return new PlanResult(
                 largest.getFirst().name(),
                 question.goals(),
                 axis,
                 variants,
-                backTest,
+                record.map(RecordCheck::backTest),
                 assumptions,
-                List.copyOf(notices));
+                List.copyOf(notices),
+                record.filter(check -> !check.recorded().isEmpty())
+                        .map(check ->
+                                new Findings(check, question.goals(), simulate)
+                                        .of(source, inVain)));
     }
 
-    private Optional<BackTest> backTest(PlanSource source, List<String> assumptions) {
+    private boolean variesSize() {
+        return axis.isNodes() || axis.isSpares();
+    }
+
+    private Optional<RecordCheck> backTest(
+            PlanSource source, Experiment largest, List<String> assumptions) {
+        if (RecordFit.jobs(largest).isEmpty()) {
+            return Optional.empty();
+        }
         try {
             Experiment written = source.load();
-            Comparison.Watcher progress = watcher.trying("back-test");
-            Result result =
-                    Simulation.measure(
-                            written,
-                            new ProgressListener() {
-                                @Override
-                                public void progressed(Progress ignored) {}
-
-                                @Override
-                                public boolean endsNow() {
-                                    return progress.endsNow();
-                                }
-                            });
-            if (result.interrupted()) {
-                throw new CancellationException();
-            }
             assumptions.add(
                     "The back-test takes the recorded cluster to be %s with %s, under order %s and backfill %s."
                             .formatted(
@@ -140,7 +142,7 @@ public final class PlanRun {
                                     Plural.of(gpus(written), "GPU"),
                                     written.world().policy().order(),
                                     written.world().policy().backfill()));
-            return result.backTest();
+            return RecordCheck.of(written, question.goals(), watcher);
         } catch (ExperimentException tooSmall) {
             assumptions.add(
                     "There is no back-test, because the cluster as written cannot run the trace: "
@@ -191,6 +193,11 @@ public final class PlanRun {
             Experiment experiment = load(source.with(settings), value);
             Comparison.Row row = runs(source, experiment, what);
             point = measured(experiment, value, jobs - jobs(experiment), row);
+            if (variesSize()
+                    && record.isPresent()
+                    && record.get().hasRulesOf(experiment, settings.keySet())) {
+                point = record.get().corrected(point, unchanged);
+            }
         } catch (ExperimentException wrong) {
             if (!wrong.isClusterTooSmall()) {
                 throw wrong;
@@ -281,7 +288,7 @@ public final class PlanRun {
                 row.notices());
     }
 
-    private static long gpus(Experiment experiment) {
+    static long gpus(Experiment experiment) {
         return experiment.world().nodes().stream().mapToLong(node -> node.gpus().size()).sum();
     }
 

@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.plan;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeSpec;
@@ -21,17 +22,19 @@ import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.experiment.Resizing;
 import io.stoker.simulator.edge.export.ArrayThrottles;
 import io.stoker.simulator.edge.export.StateJobs;
+import io.stoker.simulator.edge.table.JobColumn;
+import io.stoker.simulator.edge.table.JobColumns;
 import io.stoker.simulator.edge.trace.GavelTrace;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.edge.trace.TraceSource;
 import io.stoker.simulator.physics.Tariff;
-import io.stoker.simulator.recorded.Stall;
 import io.stoker.simulator.workload.PlainRow;
-import io.stoker.spec.document.GpuNames;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.SettingText;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,62 +59,67 @@ public record PlanSource(
                 List.of());
     }
 
-    /// {@return the jobs of a trace on equal nodes that hold what really ran at once}
+    /// {@return the jobs of a trace on the nodes that it shows}
     public static PlanSource ofTrace(TraceFolder traces, TraceSource trace) {
-        int usual = trace.format() == TraceFormat.SWF ? 1 : USUAL_GPUS;
+        return ofTrace(traces, trace, Map.of());
+    }
+
+    /// {@return the same with a user's corrections, on which the rest is then based}
+    public static PlanSource ofTrace(
+            TraceFolder traces, TraceSource trace, Map<String, String> settings) {
+        int usual =
+                (int)
+                        Quantities.whole(
+                                        settings.getOrDefault("cluster.gpus", ""),
+                                        1,
+                                        GpuRequest.MAX_PER_NODE)
+                                .orElse(
+                                        trace.format() == TraceFormat.SWF || trace.countsNodes()
+                                                ? 1
+                                                : USUAL_GPUS);
         List<PlainRow> rows = trace.rows(usual, GavelTrace.V100).rows();
-        boolean recordsNodes = rows.stream().anyMatch(row -> row.details().request().workers() > 0);
-        int gpus =
-                Math.max(
-                        recordsNodes ? 1 : usual,
-                        rows.stream().mapToInt(PlainRow::gpus).max().orElse(1));
-        long nodes =
-                Math.max(
-                        1,
-                        Math.ceilDiv(
-                                Stall.capacityMilli(
-                                        rows.stream().map(PlainRow::recordedRun).toList()),
-                                1_000L * gpus));
-        List<String> types =
-                rows.stream()
-                        .flatMap(row -> row.types().stream())
-                        .map(GpuNames::model)
-                        .filter(type -> !type.isEmpty())
-                        .distinct()
-                        .toList();
+        var columns = new TreeMap<>(trace.columns());
+        if (trace.format().isTable()
+                && rows.stream().allMatch(row -> row.gpus() == 0)
+                && columns.putIfAbsent(JobColumn.GPUS.key(), JobColumns.NONE) == null) {
+            return ofTrace(
+                    traces, new TraceSource(trace.file(), trace.format(), columns), settings);
+        }
         var workload =
-                new LinkedHashMap<>(
+                new TreeMap<String, Object>(
                         Map.of(
                                 "trace",
                                 trace.file().toAbsolutePath().toString(),
                                 "format",
-                                trace.format().word()));
+                                trace.format().word(),
+                                "columns",
+                                columns));
+        List<String> assumptions = new ArrayList<>();
         if (trace.format().countsGpus()
-                && rows.stream().anyMatch(row -> row.expectedMillis() > 0)) {
+                && rows.stream().anyMatch(row -> row.expectedMillis() > 0)
+                && !settings.containsKey("workload.estimate")) {
             workload.put("estimate", "limit");
+            assumptions.add(
+                    RecordFit.inferred(
+                            "workload.estimate", "limit", "the scheduler saw time limits"));
         }
-        Map<String, Object> keys =
-                Map.of(
-                        "cluster",
-                        Map.of(
-                                "nodes",
-                                nodes,
-                                "gpus",
-                                gpus,
-                                "type",
-                                types.isEmpty() ? "H100" : types.getFirst()),
-                        "workload",
-                        workload,
-                        "order",
-                        "fifo",
-                        "backfill",
-                        "easy");
+        boolean recordsNodes = rows.stream().anyMatch(row -> row.details().request().workers() > 0);
+        Map<String, Object> cluster =
+                new TraceCluster(rows, recordsNodes ? 1 : usual, assumptions).keys(settings);
         return made(
-                new Experiments(traces),
-                String.valueOf(trace.file().getFileName()),
-                keys,
-                List.of(
-                        "A trace describes neither cluster nor policy, so both are guessed. Correct them with --set, such as --set cluster.gpus=4 --set cluster.nodes=20, or write an experiment file."));
+                        new Experiments(traces),
+                        String.valueOf(trace.file().getFileName()),
+                        Map.of(
+                                "cluster",
+                                cluster,
+                                "workload",
+                                workload,
+                                "order",
+                                "fifo",
+                                "backfill",
+                                "easy"),
+                        assumptions)
+                .with(settings);
     }
 
     /// {@return the nodes, queues, policies and remembered jobs of a cluster}

@@ -2,9 +2,11 @@ package io.stoker.simulator.edge.replay;
 
 import io.stoker.model.NodeSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.model.reason.Plural;
 import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.recorded.JobDetails;
+import io.stoker.simulator.recorded.JobDetailsBuilder;
 import io.stoker.simulator.recorded.RecordedQueues;
 import io.stoker.simulator.recorded.RecordedRequest;
 import io.stoker.simulator.recorded.Stall;
@@ -12,6 +14,7 @@ import io.stoker.simulator.workload.PlainRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// The replay of one trace on one cluster. It is used once, and then tells what the experiment
 /// needs beside the jobs.
@@ -19,11 +22,15 @@ import java.util.OptionalLong;
 public final class Replay {
     private static final long OFFERED_STALL_MILLIS = 15 * 60_000;
 
+    /// The queue that carries the limits which hold for a user across all queues.
+    public static final String PER_USER = JobQueues.QOS_PREFIX + "per-user";
+
     private final Deviations deviations = new Deviations();
     private final List<NodeSpec> nodes;
     private final QueueFit queues;
     private final boolean usesPriorities;
     private boolean keepsQueues;
+    private Optional<QueueSpec> perUser = Optional.empty();
     private List<Stall> stalls = List.of();
 
     /// @param details whether jobs keep more than their GPUs and times
@@ -37,6 +44,11 @@ public final class Replay {
         this.nodes = nodes;
         this.queues = new QueueFit(queues, deviations);
         this.usesPriorities = usesPriorities;
+    }
+
+    /// Limits what each user runs at once; 0 for no limit.
+    public void limitUsers(long gpus, int jobs) {
+        perUser = Optional.of(new QueueSpec(PER_USER, false).withUserLimits(1_000 * gpus, jobs));
     }
 
     /// {@return the details with which each row runs; empty for one that is left out}
@@ -57,7 +69,9 @@ public final class Replay {
         }
         var room = new NodeFit(nodes, deviations);
         List<Optional<JobDetails>> fitted =
-                rows.stream().map(row -> fit(row, rules, room)).toList();
+                rows.stream()
+                        .map(row -> fit(row, rules, room).map(own -> limited(row, own)))
+                        .toList();
         notices.addAll(deviations.notices(rows.size()));
         return fitted;
     }
@@ -92,6 +106,21 @@ public final class Replay {
         return Optional.of(details.equals(JobDetails.NONE) ? JobDetails.NONE : details);
     }
 
+    private JobDetails limited(PlainRow row, JobDetails details) {
+        if (perUser.isEmpty()) {
+            return details;
+        }
+        RecordedQueues own = details.queues();
+        long max = perUser.get().maxGpuMilliPerUser();
+        if (max > 0 && row.totalMilli() > max || !own.qos().isEmpty()) {
+            deviations.add("are exempt from the limits per user, being larger or under a QOS", "");
+            return details;
+        }
+        return JobDetailsBuilder.builder(details)
+                .queues(new RecordedQueues(own.queue(), own.partition(), PER_USER))
+                .build();
+    }
+
     private OptionalLong priority(JobDetails recorded, RecordedQueues own) {
         OptionalLong priority =
                 recorded.priority().isPresent() ? recorded.priority() : queues.priority(own);
@@ -114,15 +143,11 @@ public final class Replay {
             return;
         }
         long minMillis = replayed ? rules.minStallMillis() : OFFERED_STALL_MILLIS;
-        List<Stall> found =
-                Stall.find(
-                        rows.stream()
-                                .filter(row -> row.gpus() > 0)
-                                .map(PlainRow::recordedRun)
-                                .toList(),
-                        minMillis);
+        List<Stall.Run> runs =
+                rows.stream().filter(row -> row.gpus() > 0).map(PlainRow::recordedRun).toList();
+        List<Stall> found = Stall.find(runs, minMillis);
         stalls = replayed ? found : List.of();
-        if (replayed || !found.isEmpty()) {
+        if (replayed || Stall.mostlyIdle(found, runs)) {
             notices.add(
                     "the recorded cluster had %s of %s or more, %s in all, in which it started nothing although its oldest waiting job fitted; %s"
                             .formatted(
@@ -139,7 +164,7 @@ public final class Replay {
 
     /// {@return the experiment's queues, and those that only the trace has}
     public List<QueueSpec> queues() {
-        return queues.all();
+        return Stream.concat(queues.all().stream(), perUser.stream()).toList();
     }
 
     /// {@return whether jobs have their recorded queues}

@@ -18,7 +18,27 @@ public final class Cells {
             Pattern.compile(
                     "(\\d{4})[-/](\\d\\d)[-/](\\d\\d)[T ](\\d?\\d)(:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d)?)?");
 
+    private static final Pattern SPAN =
+            Pattern.compile(
+                    "(?:(\\d{1,6})(?:-| days?,? ))?(?:(\\d{1,3}):)?(\\d{1,3}):(\\d{2})(?:\\.\\d+)?");
+
+    private static final Pattern ABSENT =
+            Pattern.compile("(?i)|-|unknown|none|null|\\(null\\)|nan|nat|n/?a|\\\\N");
+    private static final Pattern DATE_IN_DIGITS =
+            Pattern.compile("4\\d{4}[.,]\\d{5,}|20\\d{10}(\\d\\d)?");
+
     private Cells() {}
+
+    /// {@return whether a cell says that it has no value}
+    public static boolean isAbsent(String text) {
+        return ABSENT.matcher(text).matches();
+    }
+
+    /// {@return whether a number may be a spreadsheet's count of days, or a date without
+    /// punctuation}
+    public static boolean isDateInDigits(String text) {
+        return DATE_IN_DIGITS.matcher(text).matches();
+    }
 
     /// {@return the number in a cell}
     ///
@@ -65,5 +85,21 @@ public final class Cells {
         return new IllegalArgumentException(
                 "%s: expected a time such as 2026-01-31T09:30:00, found \"%s\""
                         .formatted(column, text));
+    }
+
+    /// {@return a span of Slurm's: `D-HH:MM:SS`, `HH:MM:SS` or `MM:SS`}
+    public static long spanMillis(String column, String text) {
+        Matcher span = SPAN.matcher(text);
+        if (!span.matches()) {
+            throw new IllegalArgumentException(
+                    "%s: expected a time such as 1-12:00:00 or 00:05:00, found \"%s\""
+                            .formatted(column, text));
+        }
+        long hours = 24 * part(span, 1) + part(span, 2);
+        return 1_000 * (3_600 * hours + 60 * part(span, 3) + part(span, 4));
+    }
+
+    private static long part(Matcher span, int group) {
+        return Optional.ofNullable(span.group(group)).map(Long::parseLong).orElse(0L);
     }
 }

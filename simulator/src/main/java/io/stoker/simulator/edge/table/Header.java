@@ -53,6 +53,10 @@ public record Header(int line, char separator, List<String> names, List<Integer>
                     .map(field -> field.strip().replaceAll("^\"|\"$", "").strip())
                     .toList();
         }
+        // Some published dumps keep the header of fixed width above rows with tabs.
+        if (text.indexOf('\t') >= 0) {
+            return Stream.of(text.split("\t", -1)).map(String::strip).toList();
+        }
         List<String> fields = new ArrayList<>();
         int from = 0;
         for (int end : ends) {

@@ -8,6 +8,7 @@ import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.stoker.simulator.edge.table.Cells;
 import io.stoker.simulator.edge.table.DecimalMarks;
 import io.stoker.simulator.edge.table.Header;
+import io.stoker.simulator.edge.table.TableDetails;
 import io.stoker.spec.text.CsvText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class CsvRows {
     private int width;
 
     /// One row, by the names of the header in any letter case.
-    final class Row {
+    final class Row implements TableDetails.Row {
         private final long line;
         private final List<String> fields;
 
@@ -59,7 +60,8 @@ final class CsvRows {
         }
 
         /// {@return the text under `column`, empty when the file has no such column}
-        String text(String column) {
+        @Override
+        public String text(String column) {
             Integer place = columns.get(column);
             if (place == null) {
                 return "";
@@ -75,7 +77,8 @@ final class CsvRows {
         }
 
         /// {@return a whole number from `least` to `most`}
-        long number(String column, long least, long most) {
+        @Override
+        public long number(String column, long least, long most) {
             return exact(column)
                     .filter(value -> value.stripTrailingZeros().scale() <= 0)
                     .filter(value ->
@@ -99,7 +102,8 @@ final class CsvRows {
                                             .formatted(column, text(column))));
         }
 
-        Optional<BigDecimal> exact(String column) {
+        @Override
+        public Optional<BigDecimal> exact(String column) {
             String text = text(column);
             Optional<BigDecimal> number = Cells.number(text, header.separator() == ';');
             if (number.isPresent()) {

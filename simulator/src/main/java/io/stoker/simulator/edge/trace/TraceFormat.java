@@ -1,10 +1,13 @@
 package io.stoker.simulator.edge.trace;
 
 import io.stoker.simulator.edge.table.Header;
+import io.stoker.simulator.edge.table.JobColumn;
+import io.stoker.simulator.edge.table.JobColumns;
 import io.stoker.simulator.edge.table.SeriesColumns;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -25,7 +28,8 @@ public enum TraceFormat {
     JOBS("jobs"),
     JOURNAL("journal"),
     RATES("rates", "t_seconds", "requests_per_second"),
-    REQUESTS("requests", "TIMESTAMP", "ContextTokens", "GeneratedTokens");
+    REQUESTS("requests", "TIMESTAMP", "ContextTokens", "GeneratedTokens"),
+    TABLE("table");
 
     private static final Pattern SWF_LINE =
             Pattern.compile("\\s*;.*|\\s*\\d+(\\s+-?[\\d.]+){17}\\s*");
@@ -53,7 +57,7 @@ public enum TraceFormat {
     /// {@return whether its rows say how many GPUs a job held, but not in which workers}
     public boolean countsGpus() {
         return switch (this) {
-            case CHRONUS, MURI, SURF, ITP, POLLUX, SACCT, SWF, GAVEL -> true;
+            case CHRONUS, MURI, SURF, ITP, POLLUX, SACCT, SWF, GAVEL, TABLE -> true;
             case PLAIN, OPENB, RUN, JOBS, JOURNAL, RATES, REQUESTS -> false;
         };
     }
@@ -84,9 +88,13 @@ public enum TraceFormat {
         for (Header header : headers) {
             for (TraceFormat format : values()) {
                 if (!format.columns.isEmpty() && header.missing(format.columns).isEmpty()) {
-                    return format;
+                    return format.orTable(head);
                 }
             }
+        }
+        Optional<String> noTable = JobColumns.of(head, Map.of()).orElseThrow().problem();
+        if (noTable.isEmpty()) {
+            return TABLE;
         }
         if (SWF_LINE.matcher(line).matches()) {
             return SWF;
@@ -109,8 +117,30 @@ public enum TraceFormat {
                                 String.join(", ", words()),
                                 line.length() > 100 ? line.substring(0, 100) + "..." : line,
                                 SlurmTrace.remedy(head)
-                                        .map(text -> "; " + text)
-                                        .orElseGet(() -> nearest(headers))));
+                                                .map(text -> "; " + text)
+                                                .orElseGet(() -> nearest(headers))
+                                        + "; "
+                                        + noTable.get()));
+    }
+
+    /// Other tables use the few names of these two formats too, and say more.
+    private TraceFormat orTable(List<String> head) {
+        return (this == ITP || this == SURF)
+                        && JobColumns.of(head, Map.of())
+                                .filter(table ->
+                                        table.has(JobColumn.GPUS)
+                                                && (this == SURF
+                                                        || table.has(JobColumn.START)
+                                                        || !table.name(JobColumn.ID)
+                                                                .equalsIgnoreCase("job_id")))
+                                .isPresent()
+                ? TABLE
+                : this;
+    }
+
+    /// {@return whether its columns are found by their usual names}
+    public boolean isTable() {
+        return this == SACCT || this == TABLE;
     }
 
     /// A table with two columns of a job format is a faulty list of jobs instead.

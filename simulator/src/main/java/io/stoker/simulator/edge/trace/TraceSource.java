@@ -3,22 +3,47 @@ package io.stoker.simulator.edge.trace;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.edge.table.CompactRows;
+import io.stoker.simulator.edge.table.JobColumns;
 import io.stoker.simulator.workload.MuriJob;
 import io.stoker.simulator.workload.OpenbPod;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.simulator.workload.RecordedArrivals.Making;
 import io.stoker.simulator.workload.RecordedJob;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
 /// A file with jobs, and how to read it.
 ///
 /// Where submissions are times since 1970, the first one becomes time 0 of the rows.
-public record TraceSource(Path file, TraceFormat format) {
+///
+/// @param columns corrects what the columns of a table mean, as [JobColumns#of] takes it
+public record TraceSource(Path file, TraceFormat format, Map<String, String> columns) {
 
     /// Submissions from here on (2001) are taken for times since 1970.
     private static final long LEAST_DATE = 1_000_000_000_000L;
+
+    public TraceSource(Path file, TraceFormat format) {
+        this(file, format, Map.of());
+    }
+
+    /// {@return a table if columns are given, else a file of the named or the detected format}
+    public static TraceSource of(
+            Path file, Optional<TraceFormat> named, Map<String, String> columns) {
+        return new TraceSource(
+                file,
+                columns.isEmpty() ? named.orElseGet(() -> TraceFormat.of(file)) : TraceFormat.TABLE,
+                columns);
+    }
+
+    /// {@return whether it counts nodes and no GPUs}
+    public boolean countsNodes() {
+        return format.isTable()
+                && JobColumns.of(TraceInput.head(file), columns)
+                        .filter(JobColumns::wholeNodes)
+                        .isPresent();
+    }
 
     /// {@return the trace that has this name in the folder of traces}
     ///
@@ -60,6 +85,11 @@ public record TraceSource(Path file, TraceFormat format) {
     /// @param gpuType whose run times the jobs get, where the trace has them by type
     /// @throws TraceException when there is nothing to read, or the format says more than that
     public TraceRead<RecordedJob> recorded(String gpuType) {
+        return recorded(gpuType, 1);
+    }
+
+    /// Reads the same, with so many GPUs for each node of a table that counts only nodes.
+    public TraceRead<RecordedJob> recorded(String gpuType, int gpusPerNode) {
         TraceRead<RecordedJob> read =
                 switch (format) {
                     case CHRONUS -> ChronusTrace.read(file);
@@ -67,7 +97,7 @@ public record TraceSource(Path file, TraceFormat format) {
                     case SURF -> SurfTrace.read(file);
                     case ITP -> ItpTrace.read(file);
                     case POLLUX -> PolluxTrace.read(file);
-                    case SACCT -> SlurmTrace.read(file);
+                    case SACCT, TABLE -> new JobTable(file, columns, gpusPerNode).read();
                     case SWF -> SwfTrace.read(file);
                     case GAVEL -> GavelTrace.read(file, gpuType);
                     case PLAIN, OPENB, RUN, JOBS, JOURNAL, RATES, REQUESTS ->
@@ -87,7 +117,8 @@ public record TraceSource(Path file, TraceFormat format) {
     public TraceRead<PlainRow> rows(int gpusPerWorker, String gpuType) {
         if (format.countsGpus()) {
             Making making = new Making(gpusPerWorker, 1, 1);
-            return recorded(gpuType).map(job -> job.inWorkers(making.perWorker(job)));
+            return recorded(gpuType, gpusPerWorker)
+                    .map(job -> job.inWorkers(making.perWorker(job)));
         }
         TraceRead<PlainRow> read =
                 switch (format) {
@@ -108,10 +139,10 @@ public record TraceSource(Path file, TraceFormat format) {
         return first == 0 ? read : read.map(row -> row.earlier(first)).from(first);
     }
 
-    /// Reads jobs as [#rows] does, for statistics. Plain and `sacct` files are streamed, and their
+    /// Reads jobs as [#rows] does, for statistics. Plain files and tables are streamed, and their
     /// rows keep only times, sizes and users.
     public TraceRead<PlainRow> outline(int gpusPerWorker, String gpuType) {
-        if (format != TraceFormat.PLAIN && format != TraceFormat.SACCT) {
+        if (format != TraceFormat.PLAIN && !format.isTable()) {
             return rows(gpusPerWorker, gpuType);
         }
         var rows = new CompactRows();
@@ -119,8 +150,8 @@ public record TraceSource(Path file, TraceFormat format) {
         CsvRows table =
                 format == TraceFormat.PLAIN
                         ? PlainTrace.scan(file, rows::append)
-                        : SlurmTrace.scan(
-                                file, job -> rows.append(job.inWorkers(making.perWorker(job))));
+                        : new JobTable(file, columns, gpusPerWorker)
+                                .scan(job -> rows.append(job.inWorkers(making.perWorker(job))));
         long first = first(rows.stream().mapToLong(PlainRow::submitMillis));
         rows.countFrom(first);
         return table.result(rows).requireRows().from(first);

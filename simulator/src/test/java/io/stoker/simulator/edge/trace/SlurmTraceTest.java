@@ -51,7 +51,6 @@ class SlurmTraceTest {
                     """
                     9|u|2026-03-02T09:00:00|00:00:00|1:00:00|CANCELLED by 7|           ; a job that ran, found CANCELLED by 7
                     9_[1-4]|u|2026-03-02T09:00:00|00:00:00|1:00:00|PENDING|            ; a job that ran, found PENDING
-                    9|u|2026-03-02T09:00:00|00:10:00|1:00:00|RUNNING|gres/gpu=1        ; a job that has ended, found RUNNING
                     9|u|2026-03-02T09:00:00|00:10:00|1:00:00|COMPLETED|node=1          ; expected cpu, or gres/gpu=1 to 100000, found "node=1"
                     9|u|2026-03-02T09:00:00|00:10:00|1:00:00|COMPLETED|gres/gpu=x      ; expected a whole number of GPUs, found "gres/gpu=x"
                     9|u|Unknown|00:10:00|1:00:00|COMPLETED|gres/gpu=1                  ; Submit: expected a time such as
@@ -73,8 +72,7 @@ class SlurmTraceTest {
 
         assertThatThrownBy(() -> SlurmTrace.read(file))
                 .isInstanceOf(TraceException.class)
-                .hasMessageContaining(
-                        "expected a column State, AllocTRES/ReqTRES in the header, found JobID,Submit,Elapsed");
+                .hasMessageContainingAll("a column for gpus", "JobID,Submit,Elapsed");
     }
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.stoker.simulator.edge.trace;
+package io.stoker.simulator.edge.table;
 
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.recorded.JobDetails;
@@ -7,6 +7,7 @@ import io.stoker.simulator.recorded.RecordedQueues;
 import io.stoker.simulator.recorded.RecordedRequest;
 import io.stoker.simulator.workload.RecordedJob;
 import io.stoker.spec.document.Quantities;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,13 +18,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
-/// Reads when, where and for whom the jobs of a `sacct` dump could run. All these columns are
-/// optional, so a value that cannot be read is reported and its job is kept.
+/// Reads where and for whom the jobs of a table could run. All these columns are optional, so a
+/// value that cannot be read is reported and its job is kept.
 
-final class SlurmDetails {
+public final class TableDetails {
     private static final String TYPED = "gres/gpu:";
     private static final List<String> KNOWN =
             List.of("cpu", "mem", "node", "gres/gpu", "billing", "energy");
@@ -36,15 +37,23 @@ final class SlurmDetails {
     private final Map<String, RecordedRequest> requests = new HashMap<>();
     private final Map<RecordedQueues, RecordedQueues> queues = new HashMap<>();
 
-    JobDetails read(CsvRows.Row row, String resources, long submittedAt, long runMillis) {
-        Optional<Long> endedAt = time(row, "End");
-        Optional<Long> startedAt = time(row, "Start").or(() -> endedAt.map(end -> end - runMillis));
-        long eligibleAt =
-                Math.max(
-                        submittedAt,
-                        Math.min(
-                                time(row, "Eligible").orElse(submittedAt),
-                                startedAt.orElse(Long.MAX_VALUE)));
+    private final JobColumns columns;
+
+    /// The cells of one row by the names of their columns. A wrong value throws
+    /// IllegalArgumentException.
+    public interface Row {
+        String text(String column);
+
+        Optional<BigDecimal> exact(String column);
+
+        long number(String column, long min, long max);
+    }
+
+    public TableDetails(JobColumns columns) {
+        this.columns = columns;
+    }
+
+    public JobDetails read(Row row, String resources, long eligibleMillis, long waitMillis) {
         // `trace inspect` streams a dump, so the cache must not grow with it.
         if (requests.size() > MAX_CACHED) {
             requests.clear();
@@ -52,28 +61,40 @@ final class SlurmDetails {
         // The first value of a resource counts.
         String all =
                 resources
-                        + column(row, "node", "NNodes", "AllocNodes", "ReqNodes")
-                        + column(row, "cpu", "NCPUS", "AllocCPUS", "ReqCPUS");
-        String selector = text(row, "Constraints").replace('&', ',');
+                        + column(row, "node", JobColumn.NODES)
+                        + column(row, "cpu", JobColumn.CPUS)
+                        + optional(
+                                        row,
+                                        JobColumn.GPU_TYPE,
+                                        name -> "," + TYPED + row.text(name) + "=1")
+                                .orElse("");
+        String selector = text(row, JobColumn.CONSTRAINTS).replace('&', ',');
         return new JobDetails(
                 queues.computeIfAbsent(
                         new RecordedQueues(
-                                text(row, "Account"), text(row, "Partition"), text(row, "QOS")),
+                                text(row, JobColumn.ACCOUNT),
+                                text(row, JobColumn.PARTITION),
+                                text(row, JobColumn.QOS)),
                         same -> same),
                 requests.computeIfAbsent(all + "\n" + selector, _ -> request(all, selector)),
-                optional(row, "Priority", name -> row.number(name, -MAX_COUNT, MAX_COUNT))
+                optional(row, JobColumn.PRIORITY, name -> row.number(name, -MAX_COUNT, MAX_COUNT))
                         .map(OptionalLong::of)
                         .orElse(OptionalLong.empty()),
-                eligibleAt - submittedAt,
-                startedAt.map(at -> Math.max(0, at - eligibleAt)).orElse(-1L),
+                eligibleMillis,
+                waitMillis,
                 Optional.empty());
     }
 
-    private String column(CsvRows.Row row, String resource, String... names) {
-        return Stream.of(names)
-                .map(name -> text(row, name))
-                .filter(text -> !text.isEmpty())
-                .findFirst()
+    private String column(Row row, String resource, JobColumn column) {
+        return optional(
+                        row,
+                        column,
+                        name ->
+                                row.exact(name)
+                                        .map(number ->
+                                                Long.toString(
+                                                        (long) Math.ceil(number.doubleValue())))
+                                        .orElse(row.text(name)))
                 .map(text -> "," + resource + "=" + text)
                 .orElse("");
     }
@@ -120,18 +141,14 @@ final class SlurmDetails {
         return value;
     }
 
-    private String text(CsvRows.Row row, String column) {
+    private String text(Row row, JobColumn column) {
         return optional(row, column, row::text).orElse("");
     }
 
-    private Optional<Long> time(CsvRows.Row row, String column) {
-        return optional(row, column, row::time);
-    }
-
-    private <T> Optional<T> optional(CsvRows.Row row, String column, Function<String, T> reader) {
+    public <T> Optional<T> optional(Row row, JobColumn meaning, Function<String, T> reader) {
+        String column = columns.name(meaning);
         try {
-            String text = row.text(column);
-            return text.isEmpty() || text.equals("Unknown") || text.equals("None")
+            return Cells.isAbsent(row.text(column))
                     ? Optional.empty()
                     : Optional.of(reader.apply(column));
         } catch (IllegalArgumentException wrong) {
@@ -140,7 +157,7 @@ final class SlurmDetails {
         }
     }
 
-    List<String> notes() {
+    public List<String> notes() {
         List<String> notes = new ArrayList<>();
         unreadable.values().forEach(first -> notes.add("some values are not used: " + first));
         if (!unusedResources.isEmpty()) {
@@ -153,7 +170,7 @@ final class SlurmDetails {
     }
 
     /// Slurm's priorities have 32 bits, and neighbours near the top must keep their order.
-    static void scalePriorities(List<RecordedJob> jobs, CsvRows table) {
+    public static void scalePriorities(List<RecordedJob> jobs, Consumer<String> notes) {
         long[] values =
                 jobs.stream()
                         .flatMapToLong(job -> job.details().priority().stream())
@@ -163,7 +180,7 @@ final class SlurmDetails {
         if (values.length == 0 || values[values.length - 1] <= JobSpec.MAX_PRIORITY) {
             return;
         }
-        table.note(
+        notes.accept(
                 "priorities exceed %d, so they are spread evenly below that, in their order"
                         .formatted(JobSpec.MAX_PRIORITY));
         jobs.replaceAll(job -> {

@@ -1,0 +1,136 @@
+package io.stoker.simulator.edge.plan;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.Workload;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.ExperimentException;
+import io.stoker.simulator.edge.replay.Replay;
+import io.stoker.simulator.plan.BackTest;
+import io.stoker.simulator.recorded.History;
+import io.stoker.simulator.recorded.JobDetails;
+import io.stoker.simulator.recorded.Stall;
+import io.stoker.simulator.report.JobRow;
+import io.stoker.simulator.shell.SimulatedCluster;
+import io.stoker.simulator.workload.Arrivals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Adds to a plan the settings that its record shows and that nobody has given.
+public final class RecordFit {
+    private RecordFit() {}
+
+    /// {@return the source with the recorded period and limits per user}
+    ///
+    /// @param given the keys that the user sets
+    public static PlanSource rules(PlanSource source, Set<String> given) {
+        Optional<Experiment> written = written(source);
+        if (written.isEmpty() || written.get().repack().isPresent()) {
+            return source;
+        }
+        Experiment experiment = written.get();
+        var history = new History(jobs(experiment));
+        PlanSource fitted = source;
+        long begin = history.beginsAt();
+        if (begin > 0
+                && experiment.warmUpMillis() == 0
+                && experiment.world().horizonMillis() == 0
+                && !given.contains("warmUp")) {
+            fitted =
+                    with(
+                            fitted,
+                            "warmUp",
+                            begin / 1_000 + "s",
+                            "a few jobs are older than the recorded period");
+        }
+        if (experiment.world().queues().stream()
+                .anyMatch(queue -> queue.limitsUsers() || queue.name().equals(Replay.PER_USER))) {
+            return fitted;
+        }
+        History.UserLimits limits = history.userLimits(1_000 * PlanRun.gpus(experiment));
+        String why = "jobs waited at this limit per user beside free GPUs";
+        if (limits.jobs() > 0) {
+            fitted = with(fitted, "workload.maxJobsPerUser", limits.jobs(), why);
+        }
+        return limits.gpus() > 0
+                ? with(fitted, "workload.maxGpusPerUser", limits.gpus(), why)
+                : fitted;
+    }
+
+    /// {@return the source with fair shares among users, if that is closer to the first half's
+    /// waits}
+    public static PlanSource policy(PlanSource source, PlanRun.Watcher watcher) {
+        Optional<Experiment> written =
+                written(source)
+                        .filter(one ->
+                                jobs(one).stream().map(History.Job::user).distinct().count() > 1);
+        PlanSource shared =
+                with(source, "userShare", "on", "closer to the first half's waits than FIFO");
+        return written.isPresent()
+                        && distance(shared.load(), watcher) < distance(written.get(), watcher)
+                ? shared
+                : source;
+    }
+
+    private static double distance(Experiment experiment, PlanRun.Watcher watcher) {
+        List<JobRow> jobs = RecordCheck.replayed(experiment, watcher);
+        return jobs.isEmpty()
+                ? 0
+                : BackTest.of(jobs).byHalf().stream()
+                        .findFirst()
+                        .map(BackTest.Line::distance)
+                        .orElse(0.0);
+    }
+
+    /// {@return the experiment, unless it runs only with the values that the plan varies}
+    static Optional<Experiment> written(PlanSource source) {
+        try {
+            return Optional.of(source.load());
+        } catch (ExperimentException reportedByTheSearch) {
+            return Optional.empty();
+        }
+    }
+
+    /// {@return the jobs that have a recorded wait}
+    static List<History.Job> jobs(Experiment experiment) {
+        Arrivals all =
+                experiment
+                        .workload()
+                        .arrivals(experiment.world().seed(), 1_000 * PlanRun.gpus(experiment));
+        List<History.Job> jobs = new ArrayList<>();
+        for (int i = 0; i < all.count(); i++) {
+            JobSpec job = all.spec(i, SimulatedCluster.START_AT);
+            long wait = JobDetails.recordedWaitMillis(job);
+            if (wait >= 0 && job.workload() instanceof Workload.Builtin work) {
+                long eligibleAt =
+                        Math.max(all.atMillis(i), job.time().beginAt() - SimulatedCluster.START_AT);
+                long startedAt = eligibleAt + wait;
+                jobs.add(
+                        new History.Job(
+                                job.user(),
+                                all.atMillis(i),
+                                new Stall.Run(
+                                        eligibleAt,
+                                        startedAt,
+                                        startedAt + work.number("duration_ms", 0),
+                                        job.totalGpuMilli())));
+            }
+        }
+        return jobs;
+    }
+
+    private static PlanSource with(PlanSource source, String key, Object value, String why) {
+        return new PlanSource(
+                source.reader(),
+                source.with(Map.of(key, value.toString())).loader(),
+                Stream.concat(source.assumptions().stream(), Stream.of(inferred(key, value, why)))
+                        .toList());
+    }
+
+    static String inferred(String key, Object value, String why) {
+        return "From the record, --set %s=%s: %s.".formatted(key, value, why);
+    }
+}
