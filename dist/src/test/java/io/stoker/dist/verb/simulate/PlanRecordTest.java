@@ -113,4 +113,16 @@ class PlanRecordTest {
                                 .whole())
                 .isEqualTo(100);
     }
+
+    @Test
+    void findsThatUsersSharedFairly() throws IOException {
+        for (int round = 0; round < 8; round++) {
+            int at = round * 20 * HOUR;
+            job("ana", at, at, HOUR);
+            job("ana", at, at + HOUR + 60, 9 * HOUR);
+            job("u" + round, at + 1, at + HOUR, 60);
+        }
+
+        assertThat(run("plan jobs.csv" + GOAL).err()).contains("order=priority, userShare=on");
+    }
 }

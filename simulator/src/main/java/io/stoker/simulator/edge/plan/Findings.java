@@ -21,10 +21,6 @@ import java.util.stream.Collectors;
 
 /// Says what the record shows of a plan's goals, and what other rules give without a purchase.
 final class Findings {
-    private static final List<Map<String, String>> POLICIES =
-            List.of(
-                    new TreeMap<>(Map.of("userShare", "on", "backfill", "easy")),
-                    new TreeMap<>(Map.of("order", "sjf", "backfill", "easy")));
 
     private final RecordCheck record;
     private final List<Goal> goals;
@@ -78,7 +74,12 @@ final class Findings {
         Map<String, Experiment> others = new LinkedHashMap<>();
         unlimited(record.written())
                 .ifPresent(other -> others.put("lifting the limit per user", other));
-        for (Map<String, String> policy : POLICIES) {
+        for (Map<String, String> order :
+                List.of(RecordFit.sharing(record.written()), Map.of("order", "sjf"))) {
+            var policy = new TreeMap<>(order);
+            if (record.written().world().policy().backfill().equals("none")) {
+                policy.put("backfill", "easy");
+            }
             RecordFit.written(source.with(policy))
                     .filter(other ->
                             !other.world().policy().equals(record.written().world().policy()))
@@ -97,7 +98,10 @@ final class Findings {
                                         point.meets(goals, 0) ? "meets" : "still misses"));
             }
         });
-        return lines;
+        return lines.isEmpty()
+                ? List.of(
+                        "On these nodes, neither fair shares among users nor shortest job first comes much closer to the goal.")
+                : lines;
     }
 
     /// {@return whether it closes a tenth of the gap to a goal}

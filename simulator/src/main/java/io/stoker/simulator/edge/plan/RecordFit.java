@@ -3,9 +3,12 @@ package io.stoker.simulator.edge.plan;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.ExperimentBuilder;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.replay.Replay;
+import io.stoker.simulator.edge.table.JobColumns;
 import io.stoker.simulator.plan.BackTest;
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.recorded.History;
 import io.stoker.simulator.recorded.JobDetails;
 import io.stoker.simulator.recorded.Stall;
@@ -17,10 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Adds to a plan the settings that its record shows and that nobody has given.
 public final class RecordFit {
+    private static final int MAX_PRIORITY_CLASSES = 10;
+
     private RecordFit() {}
 
     /// {@return the source with the recorded period and limits per user}
@@ -67,22 +74,61 @@ public final class RecordFit {
                 written(source)
                         .filter(one ->
                                 jobs(one).stream().map(History.Job::user).distinct().count() > 1);
-        PlanSource shared =
-                with(source, "userShare", "on", "closer to the first half's waits than FIFO");
-        return written.isPresent()
-                        && distance(shared.load(), watcher) < distance(written.get(), watcher)
+        if (written.isEmpty()) {
+            return source;
+        }
+        Map<String, String> sharing = sharing(written.get());
+        PlanSource shared = with(source, sharing, "closer to the first half's waits than FIFO");
+        return distance(shared.load(), watcher) < distance(written.get(), watcher)
                 ? shared
                 : source;
     }
 
+    /// {@return the settings under which users share fairly} They do so only within one priority,
+    /// and Slurm records another for nearly every job.
+    static Map<String, String> sharing(Experiment experiment) {
+        var settings = new TreeMap<>(Map.of("order", "priority", "userShare", "on"));
+        Arrivals all = arrivals(experiment);
+        if (IntStream.range(0, all.count()).map(i -> all.spec(i, 0).priority()).distinct().count()
+                > MAX_PRIORITY_CLASSES) {
+            settings.put("workload.columns.priority", JobColumns.NONE);
+        }
+        return settings;
+    }
+
     private static double distance(Experiment experiment, PlanRun.Watcher watcher) {
-        List<JobRow> jobs = RecordCheck.replayed(experiment, watcher);
-        return jobs.isEmpty()
-                ? 0
-                : BackTest.of(jobs).byHalf().stream()
-                        .findFirst()
-                        .map(BackTest.Line::distance)
-                        .orElse(0.0);
+        var half = new FirstHalf(arrivals(experiment));
+        if (half.atMillis(half.count() - 1) <= experiment.warmUpMillis()) {
+            return 0;
+        }
+        List<JobRow> jobs =
+                RecordCheck.replayed(
+                        ExperimentBuilder.builder(experiment).workload((_, _) -> half).build(),
+                        watcher);
+        return jobs.isEmpty() ? 0 : BackTest.of(jobs).overall().distance();
+    }
+
+    private record FirstHalf(Arrivals all) implements Arrivals {
+        @Override
+        public int count() {
+            return all.count() / 2;
+        }
+
+        @Override
+        public long atMillis(int index) {
+            return all.atMillis(index);
+        }
+
+        @Override
+        public JobSpec spec(int index, long startAt) {
+            return all.spec(index, startAt);
+        }
+    }
+
+    private static Arrivals arrivals(Experiment experiment) {
+        return experiment
+                .workload()
+                .arrivals(experiment.world().seed(), 1_000 * PlanRun.gpus(experiment));
     }
 
     /// {@return the experiment, unless it runs only with the values that the plan varies}
@@ -96,10 +142,7 @@ public final class RecordFit {
 
     /// {@return the jobs that have a recorded wait}
     static List<History.Job> jobs(Experiment experiment) {
-        Arrivals all =
-                experiment
-                        .workload()
-                        .arrivals(experiment.world().seed(), 1_000 * PlanRun.gpus(experiment));
+        Arrivals all = arrivals(experiment);
         List<History.Job> jobs = new ArrayList<>();
         for (int i = 0; i < all.count(); i++) {
             JobSpec job = all.spec(i, SimulatedCluster.START_AT);
@@ -123,14 +166,22 @@ public final class RecordFit {
     }
 
     private static PlanSource with(PlanSource source, String key, Object value, String why) {
+        return with(source, Map.of(key, value.toString()), why);
+    }
+
+    private static PlanSource with(PlanSource source, Map<String, String> settings, String why) {
         return new PlanSource(
                 source.reader(),
-                source.with(Map.of(key, value.toString())).loader(),
-                Stream.concat(source.assumptions().stream(), Stream.of(inferred(key, value, why)))
+                source.with(settings).loader(),
+                Stream.concat(source.assumptions().stream(), Stream.of(inferred(settings, why)))
                         .toList());
     }
 
     static String inferred(String key, Object value, String why) {
-        return "From the record, --set %s=%s: %s.".formatted(key, value, why);
+        return inferred(Map.of(key, value.toString()), why);
+    }
+
+    private static String inferred(Map<String, String> settings, String why) {
+        return "From the record, %s: %s.".formatted(Plain.settings(settings), why);
     }
 }

@@ -28,12 +28,14 @@ public record TraceSource(Path file, TraceFormat format, Map<String, String> col
         this(file, format, Map.of());
     }
 
-    /// {@return a table if columns are given, else a file of the named or the detected format}
+    /// {@return a table if a column is named, else a file of the named or the detected format}
     public static TraceSource of(
             Path file, Optional<TraceFormat> named, Map<String, String> columns) {
         return new TraceSource(
                 file,
-                columns.isEmpty() ? named.orElseGet(() -> TraceFormat.of(file)) : TraceFormat.TABLE,
+                columns.values().stream().allMatch(JobColumns.NONE::equals)
+                        ? named.orElseGet(() -> TraceFormat.of(file))
+                        : TraceFormat.TABLE,
                 columns);
     }
 
