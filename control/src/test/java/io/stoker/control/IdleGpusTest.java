@@ -117,6 +117,12 @@ class IdleGpusTest extends RulesCluster {
         minutes(1);
         assertThat(t.stateOf(first)).isEqualTo(JobState.RUNNING);
         assertThat(isWarned(first)).isFalse();
+        submit(job(1, 1));
+        idle(0, 1);
+        minutes(20);
+        assertThat(t.job(first).heldBy())
+                .as("stopped twice without a checkpoint")
+                .isEqualTo("stoker");
     }
 
     @Test

@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// A fact, in the past tense. Views, metrics, history and loops learn of the cluster from events
-/// alone; each event is one change of the state, and belongs to the family of its kind. A new
-/// family gets a file of its own.
+/// One change of the state, in the past tense. Views, metrics, history and loops learn of the
+/// cluster from events alone. A new family of events gets a file of its own.
 public sealed interface Event
         permits Event.JobEvent,
                 Event.KeyEvent,

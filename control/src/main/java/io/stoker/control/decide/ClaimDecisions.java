@@ -250,6 +250,18 @@ public final class ClaimDecisions {
                                 0,
                                 message.formatted(eviction.forJobId()))
                         : new Event.JobRequeued(job.id(), cause, job.retries(), 0, -1));
+        if (eviction.why() == Eviction.Why.IDLE
+                && !endsWhenStopped(state, job)
+                && startsOverAgain(job)) {
+            events.add(new Event.JobHeld(job.id(), "stoker"));
+        }
+    }
+
+    /// Such a job would repeat its work, become idle at the same point, and be stopped for ever.
+    private static boolean startsOverAgain(Job job) {
+        return job.attempts().reversed().stream()
+                .takeWhile(one -> one.savedMillis() == 0)
+                .anyMatch(one -> one.cause() == Cause.PREEMPTED);
     }
 
     private static boolean endsWhenStopped(ClusterState state, Job job) {

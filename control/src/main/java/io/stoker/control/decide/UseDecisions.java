@@ -8,6 +8,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.UseCommand;
@@ -136,7 +137,12 @@ public final class UseDecisions {
                         0,
                         0,
                         to.cpuMilli() - from.cpuMilli(),
-                        to.memoryMib() - from.memoryMib());
+                        to.memoryMib() - from.memoryMib(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        NamedResources.NONE);
         Run whole =
                 Run.growth(
                         state.scheduling().running().find(worker.attempt().epoch()).orElseThrow(),

@@ -1,6 +1,6 @@
 package io.stoker.server.cost;
 
-import io.stoker.api.job.GpuUse;
+import io.stoker.api.history.GpuUse;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;

@@ -97,6 +97,7 @@ final class EarlierRuns {
                 0,
                 job.cost(),
                 job.cancelSource(),
-                job.releasedAt());
+                job.releasedAt(),
+                job.measured());
     }
 }

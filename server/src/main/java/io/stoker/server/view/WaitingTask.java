@@ -8,6 +8,7 @@ import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.reason.CancelSource;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,8 @@ final class WaitingTask {
                 0,
                 Cost.ZERO,
                 CancelSource.OTHER,
-                array.releasedAt());
+                array.releasedAt(),
+                MeasuredUse.NONE);
     }
 
     /// {@return where the task of an array stands that has the same index as another task; the

@@ -40,6 +40,7 @@ class ReservedNamesTest {
                                 NodeHardware.GPU_NUMA,
                                 NodeHardware.NVLINK_DOMAIN,
                                 NodeHardware.PORTS_DOWN,
+                                NodeHardware.OUTSIDERS,
                                 NodeHardware.EXCLUSIVE,
                                 NodeTestStatus.LABEL,
                                 "stoker/own-rack",

@@ -2,8 +2,8 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cost.JobCost;
+import io.stoker.api.history.GpuUse;
 import io.stoker.api.job.GpuSeconds;
-import io.stoker.api.job.GpuUse;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobSpecification;

@@ -68,7 +68,10 @@ public final class SimulateVerb extends NamedVerb {
                     "carbonKg",
                     "eventsPerSecond",
                     "wallSeconds",
-                    "invariantViolations");
+                    "invariantViolations",
+                    "totalEnergyKwh",
+                    "idleGpuHours",
+                    "jobsReclaimed");
 
     public SimulateVerb() {
         super(

@@ -1,4 +1,4 @@
-package io.stoker.api.job;
+package io.stoker.api.history;
 
 import io.stoker.api.schema.Doc;
 import org.jspecify.annotations.Nullable;
