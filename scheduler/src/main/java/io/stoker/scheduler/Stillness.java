@@ -2,6 +2,9 @@ package io.stoker.scheduler;
 
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.IdleFit;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 
@@ -15,6 +18,7 @@ import io.stoker.scheduler.state.SchedulerState;
 ///                          others may find room beside the one that has the reservation
 /// deadlines (lapses)       who cannot end in time any more falls behind others
 /// userShare                past use decays, and jobs become overdue, once in each period
+/// reservations             jobs that wait only for windows cannot start before one ends
 /// everything else here     no time is known: the decision may change at any moment
 /// ```
 ///
@@ -25,6 +29,8 @@ public final class Stillness {
     /// Until something happens.
     public static final long FOR_EVER = Long.MAX_VALUE;
 
+    private static final int MAX_TESTED_JOBS = 16;
+
     private Stillness() {}
 
     /// {@return until when a cycle would decide what one at `now` did, epoch ms; `now` when that is
@@ -33,7 +39,9 @@ public final class Stillness {
     /// Costs one look at each gang that has run longer than expected, under `easy`.
     public static long until(SchedulerState state, PolicySpec policy, long now) {
         if (restless(state, policy, now)) {
-            return now;
+            return allWaitForWindows(state, policy, now)
+                    ? state.rules(policy, now).nextExclusionEnd(now)
+                    : now;
         }
         long until = state.pending().nextReorderAt(now);
         if (!policy.backfill().equals("none")) {
@@ -57,5 +65,33 @@ public final class Stillness {
                 || !state.claims().isEmpty()
                 || !state.rules(policy, now).isPlain()
                 || state.longestWindowWaitedFor() > 0;
+    }
+
+    /// {@return whether no waiting job would start now even on an idle cluster}
+    private static boolean allWaitForWindows(SchedulerState state, PolicySpec policy, long now) {
+        if (!state.windows().anyReserved()
+                || state.pending().size() > MAX_TESTED_JOBS
+                || policy.elastic()
+                || state.running().elastic().anyAsked()
+                || !state.claims().isEmpty()
+                || !state.promised().isEmpty()) {
+            return false;
+        }
+        Rules rules = state.rules(policy, now);
+        return state.pending().inOrder().stream()
+                .allMatch(job ->
+                        !job.spec().elastic().active()
+                                && state.pending()
+                                        .queued(job.jobId())
+                                        .filter(one ->
+                                                IdleFit.nodes(
+                                                                state.free().idle(),
+                                                                rules,
+                                                                one.shape(),
+                                                                one.shape().key().at(job, now),
+                                                                rules.exclusions(
+                                                                        Run.start(job, now)))
+                                                        .isEmpty())
+                                        .isPresent());
     }
 }

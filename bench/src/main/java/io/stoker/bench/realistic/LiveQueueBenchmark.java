@@ -59,6 +59,7 @@ public final class LiveQueueBenchmark implements Benchmark {
         defaults.put("mix", "gpus");
         defaults.put("backlog", "mixed");
         defaults.put("seed", "1");
+        defaults.put("pollers", "0");
         defaults.put("speed", "10");
         defaults.put("warmUpSeconds", "15");
         defaults.put("seconds", "60");
@@ -179,7 +180,10 @@ public final class LiveQueueBenchmark implements Benchmark {
                         first,
                         load::jobFile,
                         i -> load.dueNanos(load.loaded(), i));
-                return measure(parameters, cluster, workers, load, first);
+                try (var pollers =
+                        new SqueuePollers(cluster, parameters.whole("pollers", 0, 1_000))) {
+                    return measure(parameters, cluster, workers, load, first, pollers);
+                }
             } finally {
                 heartbeats.interrupt();
                 heartbeats.join();
@@ -236,7 +240,8 @@ public final class LiveQueueBenchmark implements Benchmark {
             LiveCluster cluster,
             StandInWorkers workers,
             Load load,
-            int first)
+            int first,
+            SqueuePollers pollers)
             throws IOException, InterruptedException {
         int end = load.after(first, parameters.whole("seconds"));
         StandInWorkers.Counts before = workers.counts();
@@ -269,6 +274,8 @@ public final class LiveQueueBenchmark implements Benchmark {
                         summary.at("/jobs/pending").asInt(),
                         "allocatedRatio",
                         allocatedRatio(summary),
+                        "lists",
+                        pollers.answers(),
                         "controllerCores",
                         cpu / wall,
                         "liveHeapMib",

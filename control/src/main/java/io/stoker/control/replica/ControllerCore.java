@@ -257,7 +257,7 @@ public final class ControllerCore {
             nextStepAt = at + RETRY_PAUSE_MILLIS;
             proposals.add(new Command.StepClock(at, at + clock.heldStepMillis()), 0);
         }
-        if (Math.max(wakeAt, quietUntil) > now) {
+        if (!isWakeDue(now)) {
             return;
         }
         wakeAt = Long.MAX_VALUE;
@@ -308,5 +308,9 @@ public final class ControllerCore {
             case Effect.Send _, Effect.Publish _, Effect.Explain _, Effect.Recorded _ -> {}
         }
         host.effect(effect);
+    }
+
+    public boolean isWakeDue(long now) {
+        return Math.max(wakeAt, quietUntil) <= now;
     }
 }

@@ -105,6 +105,7 @@ public final class ClusterProcess implements AutoCloseable {
         metrics.watchDisk(plan.data());
         controller.endpoint().register(metrics.registry());
         controller.journal().register(metrics.registry());
+        controller.shell().times().register(metrics.registry());
         Stream.of(Setting.AGENTS, Setting.HTTP, Setting.RAFT)
                 .flatMap(port -> guard.door(port).stream())
                 .findFirst()

@@ -64,6 +64,9 @@ final class StartSweep {
     /// {@return the first start before a time that may be reserved} The free index is left as it
     /// was.
     Optional<Promises.Promise> firstBefore(long until) {
+        if (rules.windows().neverLeaveTimeFor(job.job(), room.now())) {
+            return Optional.empty();
+        }
         long limit = Math.min(until, room.reservesBefore(job));
         if (limit < until && isExcludedUntil(limit)) {
             room.cutOffs().reached(CutOff.WINDOW_WAIT_MINUTES);

@@ -7,8 +7,11 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Reservations of one kind by time. Runs that begin after the same ends and last past the same
@@ -28,8 +31,12 @@ public final class WindowIndex {
     }
 
     private final Windows windows;
-    private final List<ReservationImage> byName;
-    private final List<Overlap> kept;
+    private final List<WindowTimes> times;
+
+    /// For each window, by the start of one of its times.
+    private final List<Map<Long, Overlap>> kept;
+
+    private final TreeSet<Long> periods = new TreeSet<>();
     private final long[] starts;
     private final long[] ends;
     private final long firstRepeatAt;
@@ -37,11 +44,12 @@ public final class WindowIndex {
 
     WindowIndex(Windows windows, boolean maintenance) {
         this.windows = windows;
-        byName =
-                windows.all().stream()
-                        .filter(each -> each.spec().maintenance() == maintenance)
+        times =
+                windows.times().stream()
+                        .filter(each -> each.present().spec().maintenance() == maintenance)
                         .toList();
-        kept = byName.stream().map(this::keptBy).toList();
+        List<ReservationImage> byName = times.stream().map(WindowTimes::present).toList();
+        kept = times.stream().<Map<Long, Overlap>>map(_ -> new TreeMap<>()).toList();
         starts = byName.stream().mapToLong(ReservationImage::startAt).sorted().toArray();
         ends = byName.stream().mapToLong(ReservationImage::endAt).sorted().toArray();
         firstRepeatAt =
@@ -68,13 +76,12 @@ public final class WindowIndex {
     /// {@return the same for the windows with certain names}
     public Overlap during(long fromAt, long untilAt, long now, Predicate<String> names) {
         var all = new Overlap();
-        for (int i = 0; i < byName.size(); i++) {
-            ReservationImage present = byName.get(i);
-            ReservationImage window = fromAt > now ? windows.endingAfter(present, fromAt) : present;
+        for (int i = 0; i < times.size(); i++) {
+            ReservationImage window = time(i, fromAt, now);
             if (window.startAt() < untilAt
                     && window.endAt() > fromAt
                     && names.test(window.spec().name())) {
-                Overlap one = window.startAt() == present.startAt() ? kept.get(i) : keptBy(window);
+                Overlap one = kept.get(i).computeIfAbsent(window.startAt(), _ -> keptBy(window));
                 all.parts.addAll(one.parts);
                 all.nodes.or(one.nodes);
                 one.gpus.forEach((node, mask) -> all.gpus.merge(node, mask, (a, b) -> a | b));
@@ -107,14 +114,25 @@ public final class WindowIndex {
     /// {@return the longest time from one end of a recurring window to its next, of those up to
     /// `maxMillis`; 0 for none}
     public long longestPeriodMillis(long maxMillis) {
-        return firstRepeatAt == Long.MAX_VALUE
-                ? 0
-                : byName.stream()
-                        .mapToLong(each ->
-                                windows.endingAfter(each, each.endAt()).startAt() - each.startAt())
-                        .filter(period -> period <= maxMillis)
-                        .max()
-                        .orElse(0);
+        if (periods.isEmpty()) {
+            periods.add(0L);
+            times.forEach(each ->
+                    periods.add(
+                            each.endingAfter(each.present().endAt()).startAt()
+                                    - each.present().startAt()));
+        }
+        return Objects.requireNonNullElse(periods.floor(maxMillis), 0L);
+    }
+
+    /// Gives each window at its first time that ends after `at`.
+    public void forEachAfter(long at, long now, Consumer<ReservationImage> action) {
+        for (int i = 0; i < times.size(); i++) {
+            action.accept(time(i, at, now));
+        }
+    }
+
+    private ReservationImage time(int index, long at, long now) {
+        return at > now ? times.get(index).endingAfter(at) : times.get(index).present();
     }
 
     private static int countUpTo(long[] sorted, long at) {

@@ -1,13 +1,17 @@
 package io.stoker.scheduler.reservation;
 
+import io.stoker.model.JobSpec;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.StopRules;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
+import java.util.BitSet;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Which nodes are kept when, and for whom: the scheduler's picture of reservations. Mutable, one
 /// writer.
@@ -15,7 +19,7 @@ public final class Windows {
 
     private final TreeMap<String, ReservationImage> byName = new TreeMap<>();
     private final TreeMap<String, SortedMap<String, Long>> singleGpus = new TreeMap<>();
-    private final TreeMap<String, List<Occurrences>> later = new TreeMap<>();
+    private final TreeMap<String, WindowTimes> times = new TreeMap<>();
     private final FreeIndex free;
     private final Selections selections;
     private long version;
@@ -36,7 +40,7 @@ public final class Windows {
     public void put(ReservationImage reservation) {
         version++;
         byName.put(reservation.spec().name(), reservation);
-        later.remove(reservation.spec().name());
+        times.put(reservation.spec().name(), new WindowTimes(reservation));
         singleGpus.put(reservation.spec().name(), reservation.spec().place().singleGpus());
     }
 
@@ -44,7 +48,7 @@ public final class Windows {
     public void remove(String name) {
         version++;
         byName.remove(name);
-        later.remove(name);
+        times.remove(name);
         singleGpus.remove(name);
     }
 
@@ -63,21 +67,8 @@ public final class Windows {
         return byName.values();
     }
 
-    /// {@return the first time of a reservation that ends after `at`, on the same nodes; the
-    /// present one if there is no later one}
-    public ReservationImage endingAfter(ReservationImage window, long at) {
-        if (window.endAt() > at || window.spec().cron().isEmpty()) {
-            return window;
-        }
-        long next =
-                later
-                        .computeIfAbsent(
-                                window.spec().name(), _ -> Occurrences.atFixedOffsets(window))
-                        .stream()
-                        .mapToLong(times -> times.firstEndingAfter(at))
-                        .min()
-                        .orElse(window.startAt());
-        return new ReservationImage(window.spec(), next, false, window.nodes());
+    Collection<WindowTimes> times() {
+        return times.values();
     }
 
     /// {@return the reserved GPUs of each node that a reservation does not keep whole}
@@ -112,5 +103,21 @@ public final class Windows {
     /// {@return a number that grows with each change of a reservation}
     public long version() {
         return version;
+    }
+
+    /// {@return whether recurring maintenance leaves no node for as long as the job runs}
+    public boolean neverLeaveTimeFor(PendingJob job, long now) {
+        JobSpec spec = job.spec();
+        long millis = Math.max(StopRules.maxHeldMillis(spec), job.remainingMillis());
+        var nodes = new BitSet();
+        for (WindowTimes each : times.values()) {
+            ReservationImage window = each.present();
+            if (window.spec().maintenance()
+                    && each.isUnavoidable(millis == 0 ? Long.MAX_VALUE : millis, now)
+                    && singleGpus(window).isEmpty()) {
+                window.nodes().forEach(nodes::set);
+            }
+        }
+        return !nodes.isEmpty() && IntStream.of(free.nodesOf(spec.realm())).allMatch(nodes::get);
     }
 }

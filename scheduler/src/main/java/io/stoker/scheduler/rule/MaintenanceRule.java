@@ -1,8 +1,6 @@
 package io.stoker.scheduler.rule;
 
-import io.stoker.model.ReservationImage;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
 /// Nothing starts on a node that would still run when its maintenance begins.
 record MaintenanceRule(RuleContext context) implements Rule {
@@ -21,10 +19,8 @@ record MaintenanceRule(RuleContext context) implements Rule {
 
     @Override
     public void exclusionEnds(long at, LongConsumer times) {
-        windows(at).mapToLong(ReservationImage::endAt).forEach(times);
-    }
-
-    private Stream<ReservationImage> windows(long at) {
-        return context.windowsAfter(at).stream().filter(window -> window.spec().maintenance());
+        context.windows()
+                .index(true)
+                .forEachAfter(at, context.now(), window -> times.accept(window.endAt()));
     }
 }

@@ -107,12 +107,15 @@ record ReservationRule(RuleContext context) implements Rule {
 
     @Override
     public void exclusionEnds(long at, LongConsumer times) {
-        for (ReservationImage window : context.windowsAfter(at)) {
-            if (!window.spec().maintenance()) {
-                times.accept(window.startAt());
-                times.accept(window.endAt());
-            }
-        }
+        context.windows()
+                .index(false)
+                .forEachAfter(
+                        at,
+                        context.now(),
+                        window -> {
+                            times.accept(window.startAt());
+                            times.accept(window.endAt());
+                        });
     }
 
     record ReservedNodesBusy(String name) implements PendingReason.Further {

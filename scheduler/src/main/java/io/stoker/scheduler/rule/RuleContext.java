@@ -4,7 +4,6 @@ import io.stoker.model.Allocation;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.ReservationImage;
 import io.stoker.model.StopRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.RunningGang;
@@ -14,7 +13,6 @@ import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.Tenants;
 import io.stoker.scheduler.running.UnusableGpus;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -72,13 +70,6 @@ public record RuleContext(
 
     QueueSpec queue(Run run) {
         return tenants().spec(run.spec().queue());
-    }
-
-    /// {@return each reservation at its first time that ends after `at`}
-    Collection<ReservationImage> windowsAfter(long at) {
-        return at <= now
-                ? windows.all()
-                : windows.all().stream().map(window -> windows.endingAfter(window, at)).toList();
     }
 
     /// {@return the workers that a growth joins; none for other runs}

@@ -11,6 +11,7 @@ import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.reservation.PromisedPlaces;
+import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.rule.RuleContext.When;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -403,5 +404,9 @@ public final class Rules {
         } finally {
             free.rollback(mark);
         }
+    }
+
+    public Windows windows() {
+        return context.windows();
     }
 }

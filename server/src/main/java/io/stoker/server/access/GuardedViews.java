@@ -38,6 +38,7 @@ import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
+import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.view.AccessBook;
 import io.stoker.server.view.CheckpointCopies;
 import io.stoker.server.view.DecisionId;
@@ -184,13 +185,12 @@ final class GuardedViews implements Views {
     public Collection<JobImage> jobs() {
         Identity who = caller.identity();
         Collection<JobImage> jobs = all.jobs();
-        if (who.everywhere() && who.role().includes(AccessRole.OPERATOR)) {
-            return jobs;
-        }
+        boolean whole = who.everywhere() && who.role().includes(AccessRole.OPERATOR);
         return new AbstractCollection<>() {
             @Override
             public Stream<JobImage> stream() {
-                return jobs.stream().filter(job -> sees(job)).map(job -> shown(job));
+                Stream<JobImage> paced = jobs.stream().map(ServedRequest::step);
+                return whole ? paced : paced.filter(job -> sees(job)).map(job -> shown(job));
             }
 
             @Override
@@ -209,7 +209,10 @@ final class GuardedViews implements Views {
 
     @Override
     public Stream<JobImage> jobsAfter(long id, boolean descending) {
-        return all.jobsAfter(id, descending).filter(this::sees).map(this::shown);
+        return all.jobsAfter(id, descending)
+                .map(ServedRequest::step)
+                .filter(this::sees)
+                .map(this::shown);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.measure.WorkerTotal;
+import io.stoker.server.pace.ServedRequest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -196,6 +197,7 @@ public final class History implements AutoCloseable {
 
     <T> T read(Work<T> work) {
         requireOpen();
+        ServedRequest.beforeWait();
         awaitTurn();
         long began = System.nanoTime();
         try {

@@ -6,6 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Rejection;
 import io.stoker.model.RequiredFeature;
 import io.stoker.raft.api.JournalException;
+import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.port.Controller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -100,6 +101,7 @@ public final class Asking {
 
     /// {@return the future's value, waiting for it}
     public static <T> T await(CompletableFuture<T> future) {
+        ServedRequest.beforeWait();
         try {
             return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
@@ -107,6 +109,9 @@ public final class Asking {
                 throw new ProblemException(
                         Problem.of(
                                 ProblemCode.OVERLOADED, String.valueOf(overloaded.getMessage())));
+            }
+            if (failed.getCause() instanceof ServedRequest.DroppedException dropped) {
+                throw dropped;
             }
             if (failed.getCause() instanceof JournalException lost && lost.maybeCommitted()) {
                 throw new ProblemException(

@@ -15,4 +15,9 @@ public interface Client {
 
     /// Runs an action, which must not block, if the client disconnects before its next request.
     default void onDisconnect(Runnable action) {}
+
+    /// {@return whether the client has closed its side} Any thread may ask.
+    default boolean isGone() {
+        return false;
+    }
 }

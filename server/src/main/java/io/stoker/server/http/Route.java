@@ -30,6 +30,7 @@ public final class Route {
     private boolean yaml;
     private Optional<Class<?>> reply = Optional.empty();
     private boolean list;
+    private boolean paced;
 
     /// Answers requests. May block; may throw [ProblemException].
     @FunctionalInterface
@@ -268,6 +269,16 @@ public final class Route {
 
     public Optional<Class<?>> reply() {
         return reply;
+    }
+
+    /// Gives it the bounded share of the cores that lists have.
+    public Route paced() {
+        paced = true;
+        return this;
+    }
+
+    public boolean isPaced() {
+        return paced || list;
     }
 
     public boolean isList() {

@@ -17,7 +17,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private long waitingSinceNanos = System.nanoTime();
     private boolean hadRequest;
     private boolean serving;
-    private boolean inputClosed;
+    private volatile boolean inputClosed;
+    private volatile boolean inactive;
     private int pendingWrites;
     private Runnable onInputEnd = () -> {};
     private Runnable onDisconnect = () -> {};
@@ -57,6 +58,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         context.fireChannelInactive();
+        inactive = true;
         onDisconnect.run();
     }
 
@@ -107,5 +109,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (head != null) {
             head.close();
         }
+    }
+
+    /// Any thread may ask.
+    boolean isGone() {
+        return inputClosed || inactive;
     }
 }

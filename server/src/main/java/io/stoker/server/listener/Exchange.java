@@ -253,4 +253,9 @@ public final class Exchange {
             }
         }
     }
+
+    /// {@return whether the client has closed its side} Any thread may ask.
+    public boolean isGone() {
+        return connection.isGone();
+    }
 }

@@ -17,6 +17,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
 import io.stoker.server.change.ChangedResource;
 import io.stoker.server.history.Recorder;
+import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.LeadListener;
@@ -57,6 +58,7 @@ final class BrainThread {
     final ResourceVersions versions = new ResourceVersions();
     final List<LeadListener> leadListeners = new CopyOnWriteArrayList<>();
     final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+    final BrainTimes times = new BrainTimes();
     final PlanRefusals refusals = new PlanRefusals();
     volatile JournalPort journal = new NoJournalYet();
     volatile LongFunction<Optional<StateImage>> stateBefore = _ -> Optional.empty();
@@ -70,6 +72,10 @@ final class BrainThread {
     private final Semaphore posted = new Semaphore(0);
     private final AtomicInteger waiting = new AtomicInteger();
     private final Thread thread;
+
+    /// Those of [#waiting] that came over HTTP.
+    private final AtomicInteger callers = new AtomicInteger();
+
     private volatile boolean stopping;
     private volatile long term;
     private volatile long appliedIndex;
@@ -81,6 +87,8 @@ final class BrainThread {
 
     // Used by this thread alone.
     private final ControllerCore core;
+    private final PlanningPace pace = new PlanningPace();
+    private long deferredNanos;
     private final @Nullable Recorder recorder;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
 
@@ -169,8 +177,31 @@ final class BrainThread {
                                     .formatted(config.mostWaitingRequests())));
             return answer;
         }
-        post(new Message.Ask(commandAt, dryRun, answer));
+        post(
+                new Message.Ask(
+                        ServedRequest.current()
+                                .map(request -> ofCaller(request, commandAt, answer))
+                                .orElse(commandAt),
+                        dryRun,
+                        answer));
         return answer;
+    }
+
+    private LongFunction<Command> ofCaller(
+            ServedRequest request,
+            LongFunction<Command> commandAt,
+            CompletableFuture<Outcome> answer) {
+        long postedNanos = System.nanoTime();
+        callers.incrementAndGet();
+        return at -> {
+            long takenNanos = BrainTimes.since(postedNanos, times.queue);
+            answer.whenComplete((_, _) -> {
+                callers.decrementAndGet();
+                BrainTimes.since(takenNanos, times.commit);
+            });
+            request.requireCaller();
+            return commandAt.apply(at);
+        };
     }
 
     private void run() {
@@ -178,6 +209,7 @@ final class BrainThread {
         try {
             while (!stopping) {
                 take(batch);
+                long began = System.nanoTime();
                 long now = core.now();
                 for (Message message : batch) {
                     handle(now, message);
@@ -186,21 +218,8 @@ final class BrainThread {
                     }
                 }
                 batch.clear();
-                core.wakeIfDue(now);
-                if (heap.startFreeing(now, core.state(), core.leading())) {
-                    core.request(
-                            now,
-                            new Command.FreeMemory(now),
-                            (outcome, _) -> heap.freed(outcome instanceof Outcome.Done));
-                }
-                views.scaling(now, core::scaling);
-                views.health(core.health());
-                views.flush(core.state(), core.leading());
-
-                if (recorder != null) {
-                    recorder.turn(core.state(), core.leading());
-                }
-                core.flush();
+                BrainTimes.sinceIfLong(began, times.apply);
+                endTurn(now);
             }
         } catch (InterruptedException stopped) {
             LOG.debug("the brain's thread was asked to stop");
@@ -217,8 +236,49 @@ final class BrainThread {
         core.abandon(end);
     }
 
+    private void endTurn(long now) {
+        deferredNanos = 0;
+        if (core.isWakeDue(now)
+                && core.state().pendingCount() + core.state().nodesByName().size()
+                        >= PlanningPace.LARGE) {
+            publish(now);
+            deferredNanos = pace.waitNanos(System.nanoTime(), callers.get() > 0);
+            if (deferredNanos > 0) {
+                return;
+            }
+        }
+        long began = System.nanoTime();
+        boolean due = core.isWakeDue(now);
+        core.wakeIfDue(now);
+        if (due) {
+            pace.ran(began, BrainTimes.sinceIfLong(began, times.plan));
+        }
+        publish(now);
+    }
+
+    private void publish(long now) {
+        long began = System.nanoTime();
+        if (heap.startFreeing(now, core.state(), core.leading())) {
+            core.request(
+                    now,
+                    new Command.FreeMemory(now),
+                    (outcome, _) -> heap.freed(outcome instanceof Outcome.Done));
+        }
+        views.scaling(now, core::scaling);
+        views.health(core.health());
+        views.flush(core.state(), core.leading());
+
+        if (recorder != null) {
+            recorder.turn(core.state(), core.leading());
+        }
+        core.flush();
+        BrainTimes.sinceIfLong(began, times.publish);
+    }
+
     private void take(List<Message> batch) throws InterruptedException {
-        if (posted.tryAcquire(core.idleMillis(), TimeUnit.MILLISECONDS)) {
+        if (posted.tryAcquire(
+                deferredNanos > 0 ? deferredNanos : 1_000_000 * core.idleMillis(),
+                TimeUnit.NANOSECONDS)) {
             do {
                 batch.add(inbox.remove());
             } while (batch.size() < MOST_MESSAGES_PER_TURN && posted.tryAcquire());
@@ -368,12 +428,14 @@ final class BrainThread {
 
         @Override
         public void append(List<Command> entry, long[] ids) {
-            journal.append(entry, ids)
-                    .whenComplete((_, failure) ->
-                            post(
-                                    failure == null
-                                            ? new Message.AppendDone()
-                                            : new Message.AppendFailed(ids, failure)));
+            long began = System.nanoTime();
+            CompletableFuture<?> appended = journal.append(entry, ids);
+            appended.thenRun(() -> BrainTimes.since(began, times.journal));
+            appended.whenComplete((_, failure) ->
+                    post(
+                            failure == null
+                                    ? new Message.AppendDone()
+                                    : new Message.AppendFailed(ids, failure)));
             appends++;
             commands += entry.size();
         }

@@ -329,4 +329,8 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
         fleets.close();
         history.ifPresent(History::close);
     }
+
+    public BrainTimes times() {
+        return brain.times;
+    }
 }

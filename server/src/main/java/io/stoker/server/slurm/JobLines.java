@@ -4,6 +4,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.server.api.explain.UserShares;
+import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.slurm.LineFormat.Field;
 import io.stoker.server.view.Views;
@@ -42,9 +43,11 @@ record JobLines(Views views, long now, TimeStyle style) {
                         options,
                         starts ? STARTS : options.containsKey("long") ? LONG : USUAL);
         String sort = options.getOrDefault("sort", starts ? "S" : "");
+        Comparator<JobImage> order = sort.isEmpty() ? USUAL_ORDER : LineFormat.order(fields, sort);
         Stream<JobImage> jobs =
                 chosen(question, starts)
-                        .sorted(sort.isEmpty() ? USUAL_ORDER : LineFormat.order(fields, sort));
+                        .sorted((one, other) -> order.compare(ServedRequest.step(one), other))
+                        .map(ServedRequest::step);
         return options.containsKey("json")
                 ? JsonTree.document(
                         question, now, "jobs", jobs.map(new JobJson(views, now)::queued))

@@ -1,5 +1,6 @@
 package io.stoker.server.slurm;
 
+import io.stoker.server.pace.ServedRequest;
 import io.stoker.spec.document.Suggestions;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -141,36 +142,36 @@ final class LineFormat<T> {
     }
 
     String text(boolean header, List<T> rows) {
-        List<List<String>> lines = new ArrayList<>();
+        int[] widths = columns.stream().mapToInt(column -> width(column, header, rows)).toArray();
+        var text = new StringBuilder();
         if (header) {
-            lines.add(fields().stream().map(Field::title).toList());
+            line(text, widths, Field::title);
         }
-        List<Field<T>> fields = fields();
-        rows.forEach(row ->
-                lines.add(
-                        fields.stream()
-                                .map(field -> SlurmWords.printable(field.value().apply(row)))
-                                .toList()));
-        int[] widths = new int[columns.size()];
-        for (int i = 0; i < widths.length; i++) {
-            int at = i;
-            widths[i] =
-                    columns.get(i).width() == WIDEST
-                            ? lines.stream().mapToInt(line -> line.get(at).length()).max().orElse(0)
-                            : columns.get(i).width();
-        }
-        StringBuilder text = new StringBuilder();
-        for (List<String> line : lines) {
-            StringBuilder one = new StringBuilder();
-            for (int i = 0; i < widths.length; i++) {
-                Column<T> column = columns.get(i);
-                one.append(column.before())
-                        .append(cell(line.get(i), widths[i], column.right()))
-                        .append(column.after());
-            }
-            ColumnTable.withRoom(text).append(one).append('\n');
-        }
+        rows.forEach(row -> line(text, widths, field -> value(field, row)));
         return text.toString();
+    }
+
+    private int width(Column<T> column, boolean header, List<T> rows) {
+        return column.width() != WIDEST
+                ? column.width()
+                : rows.stream()
+                        .mapToInt(row -> value(column.field(), row).length())
+                        .reduce(header ? column.field().title().length() : 0, Math::max);
+    }
+
+    private String value(Field<T> field, T row) {
+        return SlurmWords.printable(field.value().apply(ServedRequest.step(row)));
+    }
+
+    private void line(StringBuilder text, int[] widths, Function<Field<T>, String> value) {
+        ColumnTable.withRoom(text);
+        for (int i = 0; i < widths.length; i++) {
+            Column<T> column = columns.get(i);
+            text.append(column.before())
+                    .append(cell(value.apply(column.field()), widths[i], column.right()))
+                    .append(column.after());
+        }
+        text.append('\n');
     }
 
     private static String cell(String text, int width, boolean right) {

@@ -108,7 +108,17 @@ final class QuietRun {
         for (JobImage job : image.jobs()) {
             if (!job.state().terminal()) {
                 due = Math.max(due, Math.max(job.spec().time().deadlineAt(), job.pausedUntil()));
-                lacksRoom = lacksRoom || job.waitingCount() > 0 && lacksRoom(job);
+                lacksRoom =
+                        lacksRoom
+                                || job.waitingCount() > 0
+                                        && lacksRoom(job)
+                                        && state.pending()
+                                                .job(job.id())
+                                                .filter(one ->
+                                                        state.scheduling()
+                                                                .windows()
+                                                                .neverLeaveTimeFor(one, now))
+                                                .isEmpty();
             }
         }
         if (lacksRoom) {

@@ -45,6 +45,7 @@ public final class SlurmRoutes implements ResourceApi {
                                 "user",
                                 "string",
                                 "the calling user; only that user's jobs are changed")
+                        .paced()
                         .takes(SlurmRequest.class)
                         .replies(SlurmReply.class));
     }

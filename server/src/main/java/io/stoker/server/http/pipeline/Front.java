@@ -12,6 +12,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.RouteTable;
 import io.stoker.server.metrics.HttpMetrics;
+import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.port.Controller;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public final class Front implements AutoCloseable {
                                 // identity.
                                 relay,
                                 new IdempotencyFilter(metrics),
+                                Front::pace,
                                 new ChangeFilter(whole)));
     }
 
@@ -104,6 +106,16 @@ public final class Front implements AutoCloseable {
                                     "%s is not a path of this server; GET / lists them"
                                             .formatted(request.path())));
         };
+    }
+
+    private static Reply pace(Request request, Route.Handler next) {
+        try {
+            return new ServedRequest(request.client()::isGone, request.route().isPaced())
+                    .serve(() -> next.handle(request));
+        } catch (ServedRequest.DroppedException dropped) {
+            throw new ProblemException(
+                    Problem.of(ProblemCode.OVERLOADED, String.valueOf(dropped.getMessage())));
+        }
     }
 
     private static Reply otherMethod(Request request, RouteTable.OtherMethods other) {

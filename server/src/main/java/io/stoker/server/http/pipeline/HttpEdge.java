@@ -116,6 +116,11 @@ public final class HttpEdge implements HttpListener.Handler {
         public void onDisconnect(Runnable action) {
             exchange.onDisconnect(action);
         }
+
+        @Override
+        public boolean isGone() {
+            return exchange.isGone();
+        }
     }
 
     private static void send(Exchange exchange, Reply reply, String id) throws IOException {

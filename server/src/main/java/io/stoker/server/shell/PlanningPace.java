@@ -1,0 +1,31 @@
+package io.stoker.server.shell;
+
+/// When the loops of a large cluster may run. A cycle blocks the brain's thread, so requests that
+/// are under way finish first, and a cycle is followed by a pause in which changes gather.
+final class PlanningPace {
+    /// Waiting jobs and nodes together. Below it, a reply shows the result of the cycle that it
+    /// caused.
+    static final int LARGE = 2_000;
+
+    private static final long MAX_PAUSE_NANOS = 200_000_000;
+    private static final long MAX_DELAY_NANOS = 200_000_000;
+
+    private long pauseEndNanos = System.nanoTime();
+    private long dueSinceNanos;
+    private boolean due;
+
+    /// {@return how long loops that are due must still wait}
+    long waitNanos(long now, boolean requestsOpen) {
+        if (!due) {
+            due = true;
+            dueSinceNanos = now;
+        }
+        return Math.max(
+                pauseEndNanos - now, requestsOpen ? dueSinceNanos + MAX_DELAY_NANOS - now : 0);
+    }
+
+    void ran(long began, long ended) {
+        due = false;
+        pauseEndNanos = ended + Math.min(MAX_PAUSE_NANOS, 2 * (ended - began));
+    }
+}
