@@ -140,6 +140,10 @@ final class IdleTurns {
     private int findPreemptor(Lane lane, int from, Openings room) {
         var out = Optional.of(new RuledOut());
         int at = lane.find(from, room, out);
+        // Users' shares order such a lane, so one job's failure says nothing about later ones.
+        if (at < lane.end() && lane.at(at).isShared() && screen.orElseThrow().failsWhole(lane)) {
+            return lane.end();
+        }
         for (; at < lane.end(); at = lane.find(lane.next(at), room, out)) {
             Shape shape = lane.at(at);
             if (shape.placed().passed() == 0) {

@@ -2,12 +2,14 @@ package io.stoker.scheduler.preemption;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.queue.Lane;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.VictimBound;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Proves without a search that [QuotaVictims] finds nothing for a job that its quota refuses: its
@@ -19,6 +21,7 @@ public final class QuotaScreen {
     private static final int MAX_FREE_NODES = 256;
 
     private static final int MAX_BOUNDS_PER_LANE = 16;
+    private static final long ANY_RANK = Long.MIN_VALUE;
 
     public enum Result {
         UNKNOWN,
@@ -68,6 +71,28 @@ public final class QuotaScreen {
                         gang -> rivalry.mayEverYield(gang, job));
         bounds.put(key, exact);
         return test(lane, job, run, exact);
+    }
+
+    /// {@return whether all jobs of a lane of one priority fail, whatever their ranks}
+    public boolean failsWhole(Lane lane) {
+        if (preemption.defersQuotaSearches()) {
+            return true;
+        }
+        PendingJob job = lane.first().job();
+        long priority = rivalry.mostPriority(job);
+        Predicate<RunningGang> yields = gang -> rivalry.mayYieldUpTo(gang, priority);
+        Predicate<VictimBound> fails =
+                bound -> test(lane, job, lane.sample(), bound) == Result.FAILS_WITH_LATER;
+        if (lane.victimBounds().get(ANY_RANK) instanceof VictimBound known
+                && known.update(running, yields)) {
+            boolean failed = fails.test(known);
+            if (failed || known.isCurrent(running)) {
+                return failed;
+            }
+        }
+        var exact = new VictimBound(running, job, priority, yields);
+        lane.victimBounds().put(ANY_RANK, exact);
+        return fails.test(exact);
     }
 
     private Result test(Lane lane, PendingJob job, Run run, VictimBound victims) {

@@ -384,11 +384,15 @@ final class Rivalry {
 
     /// {@return false if [#yieldsInQueue] is false now and at all later times}
     boolean mayEverYield(RunningGang gang, PendingJob wanted) {
+        return mayYieldUpTo(gang, mostPriority(wanted))
+                && (order.moves() || tier(wanted) > 0 || isAhead(wanted, gang.job()));
+    }
+
+    boolean mayYieldUpTo(RunningGang gang, long priority) {
         gangsRead++;
         return gang.live()
-                && gang.job().priority() <= mostPriority(wanted)
-                && gang.job().spec().preemption().preemptible()
-                && (order.moves() || tier(wanted) > 0 || isAhead(wanted, gang.job()));
+                && gang.job().priority() <= priority
+                && gang.job().spec().preemption().preemptible();
     }
 
     /// {@return the lowest priority of a job that may stop a gang of this priority}
