@@ -52,6 +52,7 @@ final class BrainThread {
     private static final Logger LOG = LoggerFactory.getLogger(BrainThread.class);
     private static final int MOST_MESSAGES_PER_TURN = 4_096;
     private static final long RECOVERY_CHECK_MILLIS = 100;
+    private static final long REPORT_POLL_NANOS = 2_000_000;
 
     // Shared with LiveShell, on any thread.
     final ViewStore views;
@@ -88,6 +89,7 @@ final class BrainThread {
     // Used by this thread alone.
     private final ControllerCore core;
     private final PlanningPace pace = new PlanningPace();
+    private final ReportBatches reports = new ReportBatches(System.nanoTime());
     private long deferredNanos;
     private final @Nullable Recorder recorder;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
@@ -183,6 +185,7 @@ final class BrainThread {
                                 .map(request -> ofCaller(request, commandAt, answer))
                                 .orElse(commandAt),
                         dryRun,
+                        ServedRequest.current().isPresent(),
                         answer));
         return answer;
     }
@@ -234,13 +237,23 @@ final class BrainThread {
                 JournalException.unknownOutcome(
                         "no answer came", new JournalException("the controller stopped"));
         core.abandon(end);
+        reports.unlimit(System.nanoTime());
+        reports.admit(System.nanoTime(), one -> one.answer().completeExceptionally(end));
+    }
+
+    private boolean isLarge() {
+        return core.state().pendingCount() + core.state().nodesByName().size()
+                >= PlanningPace.LARGE;
+    }
+
+    private void admitReports(long now) {
+        reports.admit(System.nanoTime(), one -> ask(now, one));
     }
 
     private void endTurn(long now) {
+        admitReports(now);
         deferredNanos = 0;
-        if (core.isWakeDue(now)
-                && core.state().pendingCount() + core.state().nodesByName().size()
-                        >= PlanningPace.LARGE) {
+        if (core.isWakeDue(now) && isLarge()) {
             publish(now);
             deferredNanos = pace.waitNanos(System.nanoTime(), callers.get() > 0);
             if (deferredNanos > 0) {
@@ -276,8 +289,9 @@ final class BrainThread {
     }
 
     private void take(List<Message> batch) throws InterruptedException {
+        long nanos = deferredNanos > 0 ? deferredNanos : 1_000_000 * core.idleMillis();
         if (posted.tryAcquire(
-                deferredNanos > 0 ? deferredNanos : 1_000_000 * core.idleMillis(),
+                reports.isEmpty() ? nanos : Math.min(nanos, REPORT_POLL_NANOS),
                 TimeUnit.NANOSECONDS)) {
             do {
                 batch.add(inbox.remove());
@@ -288,8 +302,21 @@ final class BrainThread {
     private void handle(long now, Message message) throws InterruptedException {
         switch (message) {
             case Message.ForBrain m -> core.tell(now, m.input());
-            case Message.Lead m -> lead(m);
-            case Message.Ask m -> ask(now, m);
+            case Message.Lead m -> {
+                reports.unlimit(System.nanoTime());
+                admitReports(now);
+                lead(m);
+            }
+            case Message.Ask m when m.ofCaller() -> {
+                if (isLarge()) {
+                    reports.callerSeen(System.nanoTime());
+                }
+                ask(now, m);
+            }
+            case Message.Ask m -> {
+                reports.add(m);
+                admitReports(now);
+            }
             case Message.Entry m -> entry(now, m);
             case Message.Restored m -> {
                 core.restore(m.image());
@@ -331,6 +358,9 @@ final class BrainThread {
         Reply reply =
                 (outcome, failure) -> {
                     waiting.decrementAndGet();
+                    if (!m.ofCaller()) {
+                        reports.answered();
+                    }
                     if (outcome != null) {
                         m.answer().complete(outcome);
                     } else {

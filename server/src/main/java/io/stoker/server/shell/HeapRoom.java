@@ -59,7 +59,7 @@ final class HeapRoom {
     static HeapRoom ofThisProcess() {
         return new HeapRoom(
                 Runtime.getRuntime().maxMemory(),
-                HeapUse::measureLiveBytes,
+                HeapUse.confirmedLiveBytes(),
                 HeapUse::oldBytes,
                 System::gc);
     }

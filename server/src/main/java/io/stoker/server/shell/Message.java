@@ -19,6 +19,7 @@ sealed interface Message {
     record Ask(
             java.util.function.LongFunction<Command> commandAt,
             boolean dryRun,
+            boolean ofCaller,
             CompletableFuture<io.stoker.control.Outcome> answer)
             implements Message {}
 
