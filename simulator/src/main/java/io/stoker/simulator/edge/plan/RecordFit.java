@@ -105,7 +105,8 @@ public final class RecordFit {
                 RecordCheck.replayed(
                         ExperimentBuilder.builder(experiment).workload((_, _) -> half).build(),
                         watcher);
-        return jobs.isEmpty() ? 0 : BackTest.of(jobs).overall().distance();
+        // By week, so that too long waits in one cannot make up for too short ones in another.
+return jobs.isEmpty() ? 0 : BackTest.of(jobs).byWeek().stream().mapToDouble(week -> week.recorded().count() * week.distance()).sum();
     }
 
     private record FirstHalf(Arrivals all) implements Arrivals {
