@@ -6,7 +6,10 @@ import io.grpc.stub.StreamObserver;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.health.Finding;
+import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.measure.WorkerTotal;
 import io.stoker.protocol.Seal;
+import io.stoker.protocol.UseCodec;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
@@ -40,6 +43,8 @@ public final class ManyAgents implements AutoCloseable {
     private static final int BUNDLES_A_PERIOD = 5;
 
     /// One node in so many has a finding; all repeat their findings with their telemetry.
+    private static final int TOTALS_EVERY = 10;
+
     private static final int FINDING_EVERY = 100;
 
     private static final List<Finding> FINDINGS =
@@ -199,6 +204,16 @@ public final class ManyAgents implements AutoCloseable {
                         .setMemoryUsedBytes(200L << 30);
         if (telemetry) {
             out.setHealth(FindingCodec.encode(node % FINDING_EVERY == 0 ? FINDINGS : List.of()));
+        }
+        // As with a job on each GPU.
+        for (int gpu = 0; telemetry && (node + sequence) % TOTALS_EVERY == 0 && gpu < gpus; gpu++) {
+            out.addTotals(
+                    UseCodec.encode(
+                            new WorkerTotal(
+                                    Long.MAX_VALUE,
+                                    node,
+                                    gpu,
+                                    new MeasuredUse(1_000_000 * sequence, 0, 640 * sequence))));
         }
         for (int gpu = 0; telemetry && gpu < gpus; gpu++) {
             out.addGpus(

@@ -324,8 +324,7 @@ public final class ClusterState {
     }
 
     public boolean queuePaused(String queue) {
-        QueueSpec spec = queues.get(queue);
-        return spec != null && spec.paused();
+        return scheduling.running().tenants().isPaused(queue);
     }
 
     public @Nullable Node node(int id) {

@@ -183,6 +183,9 @@ class MachinesIT {
         submit("gpus: 7, power: 200");
         shows("logs 1", "(?s)200 W is not enforced.*will cancel it");
         shows("job 1", "(?s)RUNNING.*GPU-hours idle");
+        shell.run("power", "set", "cluster", "2000");
+        shows("power list", "exceeded: 2765 W measured");
+        shell.run("power", "delete", "cluster");
         machine.driver().say("busy 0 0 100");
         submit("workers: 2, gpus: 4, idleTimeout: 2s");
         shows("job 1", "(?s)CANCELLED.*GPUs were idle");

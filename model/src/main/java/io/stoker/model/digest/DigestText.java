@@ -17,8 +17,10 @@ import java.util.stream.Stream;
 /// value. An enum or a record has no such default, and needs [#hideIf].
 public final class DigestText {
 
+    private static final Object NAME_ONLY = new Object();
+
     private final String type;
-    private final SequencedMap<String, String> parts = new LinkedHashMap<>();
+    private final SequencedMap<String, Object> parts = new LinkedHashMap<>();
 
     /// @param components from `stream` of the record's generated builder
     /// @param firstAdded this component and all after it are left out while unset
@@ -33,7 +35,7 @@ public final class DigestText {
                     added
                             ? ifSet(component.getValue())
                             : Optional.of(String.valueOf(component.getValue()));
-            shown.ifPresent(value -> parts.put(name, name + "=" + value));
+            shown.ifPresent(value -> parts.put(name, value));
         }
         if (!added) {
             throw new IllegalArgumentException(type + " has no component " + firstAdded);
@@ -68,20 +70,27 @@ public final class DigestText {
 
     /// Prints a flag that is set without `=true`.
     public DigestText nameOnly(String name) {
-        parts.replace(name, name);
+        parts.replace(name, NAME_ONLY);
         return this;
     }
 
     /// Moves a component that is set to the end, with this text as its value.
     public DigestText last(String name, String text) {
         if (parts.containsKey(name)) {
-            parts.putLast(name, name + "=" + text);
+            parts.putLast(name, text);
         }
         return this;
     }
 
     @Override
     public String toString() {
-        return type + "[" + String.join(", ", parts.values()) + "]";
+        var text = new StringBuilder(256).append(type).append('[');
+        parts.forEach((name, value) -> {
+            text.append(text.length() > type.length() + 1 ? ", " : "").append(name);
+            if (value != NAME_ONLY) {
+                text.append('=').append(value);
+            }
+        });
+        return text.append(']').toString();
     }
 }

@@ -13,6 +13,7 @@ public final class WaitingQueues {
     }
 
     private final Map<String, State> queues = new LinkedHashMap<>();
+    private boolean anyPaused;
 
     public void addShape(String queue) {
         queues.computeIfAbsent(queue, _ -> new State()).shapes++;
@@ -29,16 +30,18 @@ public final class WaitingQueues {
     }
 
     public boolean isPaused(String queue) {
-        return queues.get(queue) instanceof State state && state.paused;
+        return anyPaused && queues.get(queue) instanceof State state && state.paused;
     }
 
     /// {@return how many queues were paused or resumed since the last call}
     public int readPauses(Predicate<String> isPaused) {
         int switched = 0;
+        anyPaused = false;
         for (var queue : queues.entrySet()) {
             boolean paused = isPaused.test(queue.getKey());
             switched += paused != queue.getValue().paused ? 1 : 0;
             queue.getValue().paused = paused;
+            anyPaused |= paused;
         }
         return switched;
     }

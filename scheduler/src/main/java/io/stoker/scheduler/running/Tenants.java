@@ -56,6 +56,7 @@ public final class Tenants {
     private final UserAccounts users = new UserAccounts();
     private int withTier;
     private int withProtection;
+    private int paused;
     private long tiersVersion;
     private int withQuota;
     private int withLimit;
@@ -151,6 +152,7 @@ public final class Tenants {
     }
 
     private void countTiers(QueueSpec before, QueueSpec after) {
+        paused += Boolean.compare(after.paused(), before.paused());
         if (before.tier() != after.tier() || before.protectsJobs() != after.protectsJobs()) {
             withTier += Integer.signum(after.tier()) - Integer.signum(before.tier());
             withProtection += Boolean.compare(after.protectsJobs(), before.protectsJobs());
@@ -526,5 +528,9 @@ public final class Tenants {
             holdInLayout(queue, 0);
         }
         return found;
+    }
+
+    public boolean isPaused(String queue) {
+        return paused > 0 && spec(queue).paused();
     }
 }

@@ -46,15 +46,20 @@ public final class HeapUse {
         };
     }
 
-/// {@return [#measureLiveBytes], confirmed by a full collection each time that it passes half of the
-/// heap} G1's own collections leave garbage behind.
-public static LongSupplier confirmedLiveBytes() {
-boolean partial = ManagementFactory.getGarbageCollectorMXBeans().stream().anyMatch(one -> one.getName().startsWith("G1"));
-long half = Runtime.getRuntime().maxMemory() / 2;
-var last = new AtomicLong();
-return () -> {
-if (last.getAndSet(measureLiveBytes()) <= half && last.get() > half && partial) { System.gc(); last.set(measureLiveBytes()); }
-return last.get();
-};
-}
+    /// {@return the live bytes, confirmed by a full collection when they pass half of the heap}
+    /// G1's own collections leave garbage behind.
+    public static LongSupplier confirmedLiveBytes() {
+        boolean partial =
+                ManagementFactory.getGarbageCollectorMXBeans().stream()
+                        .anyMatch(one -> one.getName().startsWith("G1"));
+        long half = Runtime.getRuntime().maxMemory() / 2;
+        var last = new AtomicLong();
+        return () -> {
+            if (last.getAndSet(measureLiveBytes()) <= half && last.get() > half && partial) {
+                System.gc();
+                last.set(measureLiveBytes());
+            }
+            return last.get();
+        };
+    }
 }

@@ -108,17 +108,7 @@ final class QuietRun {
         for (JobImage job : image.jobs()) {
             if (!job.state().terminal()) {
                 due = Math.max(due, Math.max(job.spec().time().deadlineAt(), job.pausedUntil()));
-                lacksRoom =
-                        lacksRoom
-                                || job.waitingCount() > 0
-                                        && lacksRoom(job)
-                                        && state.pending()
-                                                .job(job.id())
-                                                .filter(one ->
-                                                        state.scheduling()
-                                                                .windows()
-                                                                .neverLeaveTimeFor(one, now))
-                                                .isEmpty();
+                lacksRoom = lacksRoom || job.waitingCount() > 0 && mayGetRoom(job, state, now);
             }
         }
         if (lacksRoom) {
@@ -151,5 +141,13 @@ final class QuietRun {
                     false;
             default -> true;
         };
+    }
+
+    private boolean mayGetRoom(JobImage job, ClusterState state, long now) {
+        return lacksRoom(job)
+                && state.pending()
+                        .job(job.id())
+                        .filter(one -> state.scheduling().windows().neverLeaveTimeFor(one, now))
+                        .isEmpty();
     }
 }

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 /// Adds to a plan the settings that its record shows and that nobody has given.
 public final class RecordFit {
     private static final int MAX_PRIORITY_CLASSES = 10;
+    private static final String NODES = "cluster.nodes";
 
     private RecordFit() {}
 
@@ -79,9 +80,42 @@ public final class RecordFit {
         }
         Map<String, String> sharing = sharing(written.get());
         PlanSource shared = with(source, sharing, "closer to the first half's waits than FIFO");
-        return distance(shared.load(), watcher) < distance(written.get(), watcher)
-                ? shared
-                : source;
+        Fit plain = sized(source, watcher);
+        Fit fair = sized(shared, watcher);
+        return (fair.distance() < plain.distance() ? fair : plain).source();
+    }
+
+    private record Fit(PlanSource source, double distance) {}
+
+    /// A full cluster leaves some GPUs unused, so its load is only a lower bound of its size. Nodes
+    /// are added while the first half's waits come closer.
+    private static Fit sized(PlanSource source, PlanRun.Watcher watcher) {
+        Experiment written = source.load();
+        var best = new Fit(source, distance(written, watcher));
+        int from = written.world().nodes().size();
+        long peak =
+                new History(jobs(written)).peakMilli()
+                        * from
+                        / Math.max(1, 1_000 * PlanRun.gpus(written));
+        var others = new ArrayList<>(source.assumptions());
+        if (!others.remove(inferred(NODES, from, TraceCluster.WHEN_FULL))) {
+            return best;
+        }
+        int step = Math.max(1, from / 100);
+        for (int nodes = from + step; nodes <= peak; nodes += step) {
+            PlanSource larger =
+                    with(
+                            new PlanSource(source.reader(), source.loader(), others),
+                            NODES,
+                            nodes,
+                            "closest to the first half's waits");
+            double distance = distance(larger.load(), watcher);
+            if (distance >= best.distance()) {
+                break;
+            }
+            best = new Fit(larger, distance);
+        }
+        return best;
     }
 
     /// {@return the settings under which users share fairly} They do so only within one priority,
@@ -106,7 +140,11 @@ public final class RecordFit {
                         ExperimentBuilder.builder(experiment).workload((_, _) -> half).build(),
                         watcher);
         // By week, so that too long waits in one cannot make up for too short ones in another.
-return jobs.isEmpty() ? 0 : BackTest.of(jobs).byWeek().stream().mapToDouble(week -> week.recorded().count() * week.distance()).sum();
+        return jobs.isEmpty()
+                ? 0
+                : BackTest.of(jobs).byWeek().stream()
+                        .mapToDouble(week -> week.recorded().count() * week.distance())
+                        .sum();
     }
 
     private record FirstHalf(Arrivals all) implements Arrivals {

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 
 /// The nodes that a trace shows, as the `cluster` of an experiment.
 final class TraceCluster {
+    static final String WHEN_FULL = "in use when the cluster was full, in the first half";
+
     private static final int CORES_PER_GPU = 16;
     private static final int GIB_PER_GPU = 128;
 
@@ -98,10 +100,7 @@ final class TraceCluster {
         if (gib > GIB_PER_GPU * gpus) {
             keys.put("memory", gib);
         }
-        String size =
-                usable.isPresent()
-                        ? "in use when the cluster was full, in the first half"
-                        : "the peak of the whole record";
+        String size = usable.isPresent() ? WHEN_FULL : "the peak of the whole record";
         keys.forEach((key, value) -> {
             if (!settings.containsKey(prefix + key)) {
                 assumptions.add(
