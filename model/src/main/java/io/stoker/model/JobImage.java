@@ -285,7 +285,7 @@ public record JobImage(
     @Override
     public String toString() {
         return new DigestText(this, JobImageBuilder.stream(this), "cost")
-                .hideIf("measured", measured.isEmpty())
+                .hideIf("measured", MeasuredUse.NONE.equals(measured))
                 .hideIf("cost", cost.equals(Cost.ZERO))
                 .hideIf(
                         "cancelSource",

@@ -77,7 +77,7 @@ public record WorkerImage(
     @Override
     public String toString() {
         return new DigestText(this, WorkerImageBuilder.stream(this), "bookedAt")
-                .hideIf("measured", measured.isEmpty())
+                .hideIf("measured", MeasuredUse.NONE.equals(measured))
                 .toString();
     }
 }

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// No job that fits on the empty cluster waits longer than
-/// `docs/scheduling/backfill-preemption-defragmentation.md` says, over random streams of small jobs
-/// that keep the cluster full, with gangs in between that want most of it.
+/// No job that fits on the empty cluster waits longer than `docs/reference/scheduling-rules.md`
+/// says, over random streams of small jobs that keep the cluster full, with gangs in between that
+/// want most of it.
 class NoStarvationPropertyTest {
 
     private static final long LONGEST_RUN = 20;

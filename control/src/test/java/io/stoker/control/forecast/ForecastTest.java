@@ -20,7 +20,7 @@ class ForecastTest {
 
     private final Theatre theatre = new Theatre();
 
-    /// The example of docs/scheduling/why-and-estimates.md.
+    /// The example of docs/reference/scheduling-rules.md.
     @Test
     void drawsTheRunTimesOfTheSameUserQueueAndName() {
         theatre.joinReal("n1", 1, 0);

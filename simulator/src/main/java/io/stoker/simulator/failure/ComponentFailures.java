@@ -11,7 +11,7 @@ import java.util.Map;
 /// what only small jobs notice, GPUs that run slow, planned maintenance, and whole racks.
 ///
 /// Every number and its source, and which are assumed, stand in
-/// `docs/simulate/model-and-accuracy.md`. Rates are per 1,000 days of a node with 8 GPUs.
+/// `docs/reference/simulator-rules.md`. Rates are per 1,000 days of a node with 8 GPUs.
 ///
 /// @param name what an experiment calls it
 /// @param rate failures that end every job on what broke, all causes together
