@@ -17,6 +17,7 @@ theme:
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: black}
 extra_css: [site.css]
 markdown_extensions:
+  - md_in_html
   - pymdownx.highlight
   - pymdownx.superfences
   - sane_lists # A numbered list keeps counting after a code block.

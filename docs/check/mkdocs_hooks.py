@@ -45,7 +45,7 @@ def read_page(source: Path) -> tuple[str, list[Path]]:
     parts[::2] = [RELATIVE_LINK.sub(relink, prose) for prose in parts[::2]]
     # GitHub nests a list by two spaces, and Python-Markdown by four.
     parts[::2] = [NESTED_BULLET.sub(r"\1\1- ", prose) for prose in parts[::2]]
-    return "".join(parts), targets
+    return "".join(parts).replace("<details>", "<details markdown>"), targets
 
 
 def on_config(config: MkDocsConfig) -> None:

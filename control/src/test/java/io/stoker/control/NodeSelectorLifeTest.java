@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Admission;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobSpecBuilder;
@@ -116,6 +117,19 @@ class NodeSelectorLifeTest {
                                         job(4, "zone=a").workers(3).build(),
                                         Optional.empty())))
                 .isEqualTo(new Outcome.Refused(new Rejection.NoSuchNodes("zone=a", 3, 2)));
+    }
+
+    @Test
+    void anAbsentGpuTypeIsNotBlamedOnTheSelector() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.RELEASE_0_3));
+        WorkerRequest worker = WorkerRequest.gpus(1);
+        JobSpec spec =
+                job(1, "nvme")
+                        .worker(worker.withGpus(worker.gpus().withTypes(List.of("A100"))))
+                        .build();
+
+        assertThat(t.refusal(new Command.SubmitJob(t.now, spec, Optional.empty())))
+                .isInstanceOf(Rejection.NoSuchGpus.class);
     }
 
     @Test

@@ -527,12 +527,17 @@ public sealed interface Rejection {
         }
 
         public String message() {
+            return message(Plural.of(workers, "such worker"));
+        }
+
+        /// @param wanted the number of workers, in words
+        public String message(String wanted) {
             if (selector.endsWith("!" + NodeSelector.KUBERNETES)) {
                 return "image: expected one, because Kubernetes nodes run only jobs with an image; the other nodes that it may use have room for %d of %d workers"
                         .formatted(fitting, workers);
             }
-            return "nodeSelector: expected nodes that hold %d such workers, found room for %d on those that match %s; `stoker nodes -o wide` shows their labels"
-                    .formatted(workers, fitting, selector);
+            return "nodeSelector: expected nodes that hold %s, found room for %d on those that match %s; `stoker nodes -o wide` shows their labels"
+                    .formatted(wanted, fitting, selector);
         }
     }
 

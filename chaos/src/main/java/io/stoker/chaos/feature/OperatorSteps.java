@@ -28,6 +28,7 @@ import io.stoker.model.PoolCommand;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Rejection;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.SigningKey;
 import io.stoker.model.cost.Curve;
@@ -286,7 +287,9 @@ final class OperatorSteps {
                         .build();
         if (!policy.equals(client.state().policy())
                 && client.send(at -> new Command.SetPolicy(at, policy, BY))
-                        instanceof Outcome.Refused refused) {
+                        instanceof Outcome.Refused refused
+                // A simulation's `health: off` is above the level of the first release.
+                && !(refused.rejection() instanceof Rejection.FeatureOff)) {
             throw step.invalid("a valid policy (" + refused.rejection().message() + ")");
         }
     }

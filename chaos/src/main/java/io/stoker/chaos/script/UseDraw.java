@@ -1,5 +1,6 @@
 package io.stoker.chaos.script;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.feature.NodeHardware;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,13 @@ record UseDraw(Choices draw) {
                                             queue,
                                             draw.oneOf("warn", "requeue", "requeue", "cancel"))));
         }
-        steps.add(
-                new Step(
-                        1 + draw.below(600),
-                        "label %s 2000 %s 0+2"
-                                .formatted(draw.fixedNode(), NodeHardware.OUTSIDERS)));
+        if (draw.startsWith(ClusterFeature.LIVE_HARDWARE_CHANGES)) {
+            steps.add(
+                    new Step(
+                            1 + draw.below(600),
+                            "label %s 2000 %s 0+2"
+                                    .formatted(draw.fixedNode(), NodeHardware.OUTSIDERS)));
+        }
         steps.add(
                 new Step(
                         2,

@@ -57,6 +57,12 @@ final class AllowedNodes {
     static Optional<Rejection> tooFew(ClusterState state, JobSpec job) {
         for (Shortage shortage : shortages(state, ForeignUses.confined(state, job))) {
             if (shortage.awaited() == 0) {
+                // No other selector helps if the whole cluster lacks the GPUs.
+                if (state.has(ClusterFeature.REASON_CODES)
+                        && GangSizes.tooLarge(state, 0, job)
+                                instanceof Rejection.NoSuchGpus absent) {
+                    return Optional.of(absent);
+                }
                 return Optional.of(
                         selectsUnnamedVirtual(state, shortage.part())
                                 ? new Rejection.NotAdmitted(

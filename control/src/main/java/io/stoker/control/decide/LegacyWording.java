@@ -49,6 +49,7 @@ final class LegacyWording {
             case Rejection.DeadlineInfeasible r when r.earliestEndAt() == 0 ->
                     "time.deadline: %s cannot be promised; no end can be promised: %s; say `admission: best-effort`"
                             .formatted(Instant.ofEpochMilli(r.deadlineAt()), r.why());
+            case Rejection.NoSuchNodes r -> r.message(r.workers() + " such workers");
             default -> rejection.message();
         };
     }

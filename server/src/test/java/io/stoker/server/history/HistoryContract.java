@@ -419,7 +419,10 @@ abstract class HistoryContract {
                             "drop index job_records_by_text",
                             "delete from job_records",
                             "alter table job_records drop column text_hash",
-                            "delete from flyway_schema_history where version = '2'")) {
+                            "alter table usage_sums drop column measured_gpu_time",
+                            "alter table usage_sums drop column idle_gpu_time",
+                            "alter table usage_sums drop column measured_joules",
+                            "delete from flyway_schema_history where version in ('2', '3')")) {
                 new Sql(undo).run(connection);
             }
             for (JobImage one : image.jobs()) {

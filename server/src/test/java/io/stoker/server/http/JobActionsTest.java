@@ -286,7 +286,8 @@ class JobActionsTest {
                                 + "\"budgetGpuSeconds\":0.0,\"budgetWindowSeconds\":0.0,"
                                 + "\"order\":\"\",\"place\":\"\",\"budgetDollars\":0.0,"
                                 + "\"dollarWindowSeconds\":0.0,\"maxMemoryMib\":0,"
-                                + "\"maxNetworkMbps\":0,\"maxStorageMib\":0,\"tier\":0,\"protected\":false}");
+                                + "\"maxNetworkMbps\":0,\"maxStorageMib\":0,\"tier\":0,\"protected\":false,"
+                                + "\"idleGpusSeconds\":0.0,\"idleAction\":\"warn\",\"powerWatts\":0}");
     }
 
     @Test

@@ -17,6 +17,9 @@ import io.stoker.spec.document.Format;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Suggestions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -48,6 +51,15 @@ class JobFileTest {
 
     private static Condition on(Kind kind, long job, long delayMillis) {
         return new Condition(kind, job, delayMillis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hello, 1", "gang, 2"})
+    void readsTheExamples(String name, int workers) throws IOException {
+        JobSpec spec = accepted(Files.readString(Path.of("../examples", name + ".yaml")));
+
+        assertThat(spec.name()).isEqualTo(name);
+        assertThat(spec.workers()).isEqualTo(workers);
     }
 
     @Test

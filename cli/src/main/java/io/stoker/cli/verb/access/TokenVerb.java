@@ -154,7 +154,7 @@ public final class TokenVerb {
         session.say(
                 made.role().equals("gateway")
                         ? "  Save it in the file that the gateway's STOKER_TOKEN_FILE names (mode 0600)."
-                        : "  The user saves it in ~/.config/stoker/token (mode 0600).");
+                        : "  The user passes it to `stoker login URL`, or saves it in ~/.config/stoker/token (mode 0600).");
         return ExitCode.OK;
     }
 

@@ -32,7 +32,8 @@ final class NodeEvents {
                                     e.spec().name(), Plural.of(e.spec().gpus().size(), "GPU"))
                             .with("gpus", e.spec().gpus().size());
             case Event.NodeReturned e ->
-                    of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
+                    of("node %s registered again", e.spec().name())
+                            .with("gpus", e.spec().gpus().size());
             case Event.NodeMoved e ->
                     of(
                                     "node %s is in rack '%s' of block '%s'",
