@@ -10,6 +10,8 @@ public enum PolicySet {
     EASY,
     /// `order=multifactor backfill=easy preemption=priority`.
     MULTIFACTOR,
+    /// The same with `userShare=on`.
+    SHARES,
     /// `order=priority backfill=conservative backfillDepth=500`.
     CONSERVATIVE;
 
@@ -25,6 +27,7 @@ public enum PolicySet {
                     priority.withOrder("multifactor")
                             .withBackfill("easy")
                             .withPreemption("priority");
+            case SHARES -> MULTIFACTOR.spec().withUserShare(true);
             case CONSERVATIVE -> priority.withBackfill("conservative").withBackfillDepth(DEPTH);
         };
     }
