@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the power limits of whole GPUs at what their workers state, and lower under heat or a high
@@ -35,7 +35,7 @@ public final class PowerCaps {
     private final Gpus gpus;
     private final PowerConfig config;
     private final Path file;
-    private final BiConsumer<WorkerKey, String> log;
+    private final BiPredicate<WorkerKey, String> log;
 
     /// Milliwatts by UUID.
     private final Map<String, Long> earlier = new TreeMap<>();
@@ -44,9 +44,9 @@ public final class PowerCaps {
     private final Set<WorkerKey> told = new HashSet<>();
     private volatile List<Finding> findings = List.of();
 
-    /// @param log adds a line to a worker's log
+    /// @param log adds a line to a worker's log; false while the worker is still starting
     public PowerCaps(
-            Gpus gpus, PowerConfig config, Path directory, BiConsumer<WorkerKey, String> log)
+            Gpus gpus, PowerConfig config, Path directory, BiPredicate<WorkerKey, String> log)
             throws IOException {
         this.gpus = gpus;
         this.config = config;
@@ -106,15 +106,17 @@ public final class PowerCaps {
     private void explain(WorkerKey key, int watts, GpuReading reading, Optional<String> problem) {
         if ((problem.isPresent() || !config.caps())
                 && reading.powerWatts() > TOLERATED_RATIO * watts
-                && told.add(key)) {
-            log.accept(
-                    key,
+                && !told.contains(key)) {
+            String line =
                     "GPU %d draws %d W, and the job's power of %d W is not enforced: %s"
                             .formatted(
                                     reading.index(),
                                     Math.round(reading.powerWatts()),
                                     watts,
-                                    problem.orElse("this node's agent has no powerCaps")));
+                                    problem.orElse("this node's agent has no powerCaps"));
+            if (log.test(key, line)) {
+                told.add(key);
+            }
         }
     }
 

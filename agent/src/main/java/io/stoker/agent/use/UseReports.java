@@ -63,7 +63,15 @@ public final class UseReports implements AutoCloseable {
         this.config = config;
         this.processes = processes;
         this.meters = new GpuMeters(directory, LeaseGuard::now, sampleMillis);
-        this.caps = new PowerCaps(gpus, config, directory, processes.access()::explain);
+        this.caps = new PowerCaps(gpus, config, directory, this::logIfRunning);
+    }
+
+    private boolean logIfRunning(WorkerKey key, String line) {
+        boolean runs = processes.access().runsProgram(key);
+        if (runs) {
+            processes.access().explain(key, line);
+        }
+        return runs;
     }
 
     public GpuMeters meters() {

@@ -129,6 +129,23 @@ class GpuUseTest {
     }
 
     @Test
+    void aWarningWaitsUntilTheWorkerHasALog() throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            var caps =
+                    new PowerCaps(
+                            gpus,
+                            new PowerConfig(false, 0, 0),
+                            directory,
+                            (_, line) -> now > 0 && log.add(line));
+            GpuMeters meters = started(1_000, 0, 250);
+            for (now = 0; now < 3; now++) {
+                caps.apply(now, meters, reading(1, 40, 700, -1), 0);
+            }
+            assertThat(log).singleElement().asString().contains("250 W is not enforced");
+        }
+    }
+
+    @Test
     void aRefusalReachesOperatorAndOwner() throws Exception {
         try (Gpus gpus = new StandIn(directory).say("setPowerLimit 0 4 0").open()) {
             PowerCaps caps = caps(gpus, new PowerConfig(true, 0, 0));

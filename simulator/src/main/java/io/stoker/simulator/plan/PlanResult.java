@@ -82,7 +82,10 @@ public record PlanResult(
                             (today.isPresent()
                                             ? "With the back-test's error: "
                                             : "95 % interval over the seeds, without the error of the model: ")
-                                    + (today.isPresent() && search.low().equals(search.high()) ? "the same" : interval(search)) + ".");
+                                    + (today.isPresent() && search.low().equals(search.high())
+                                            ? "the same"
+                                            : interval(search))
+                                    + ".");
                     if (point.value() == axis.min() && axis.min() > 1) {
                         remarks.add("That is the start of the range, so less may be enough.");
                     }
