@@ -314,7 +314,7 @@ public enum PlantedBug {
             "starved",
             skips("scheduler.JobTrial", "leaveOut", "refused")),
     QUOTA_NOT_RECLAIMED(
-            39,
+            16,
             "a borrower keeps what the quota's owner needs",
             "quota-not-returned",
             gives("scheduler.quota.ReclaimRule", "mayReclaim", "staysWithin", 0)),
