@@ -42,6 +42,7 @@ def api(path: str, body: object = None) -> Any:
 @contextlib.contextmanager
 def cluster(name: str) -> Iterator[Daemons]:
     options = ["--insecure-loopback", "--gateway", "off", "--node-images", str(IMAGE.parent)]
+    # The long lease keeps a worker alive while its rate is measured without an agent.
     options += ["--lease", "60s", "--node-bandwidth", "1Gbit", "--shape-interface", "near"]
     with Daemons(HOST) as daemons:
         os.environ["STOKER_SERVER"] = daemons.start_controller(name, sys.argv[1], "up", *options)
