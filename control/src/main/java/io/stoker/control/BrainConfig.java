@@ -16,6 +16,8 @@ import io.stoker.control.loop.Timings;
 ///   Simulations do without, and come to the same state
 /// @param mostPlacementsPerPlan most gangs in one plan: bounds the journal entry
 /// @param repeatOrderMillis how long an order may stay unanswered
+/// @param maxDecisionSteps counted work for starts and claims after which a cycle ends, so that
+///   requests are answered between two cycles
 @RecordBuilder
 public record BrainConfig(
         long suspectAfterMillis,
@@ -24,21 +26,45 @@ public record BrainConfig(
         long planTickMillis,
         boolean plansUnasked,
         int mostPlacementsPerPlan,
-        long repeatOrderMillis)
+        long repeatOrderMillis,
+        long maxDecisionSteps)
         implements Timings {
 
+    /// The constructor of release 0.3.0.
+    public BrainConfig(
+            long suspectAfterMillis,
+            long reconnectGraceMillis,
+            long leaseCheckMillis,
+            long planTickMillis,
+            boolean plansUnasked,
+            int mostPlacementsPerPlan,
+            long repeatOrderMillis) {
+        this(
+                suspectAfterMillis,
+                reconnectGraceMillis,
+                leaseCheckMillis,
+                planTickMillis,
+                plansUnasked,
+                mostPlacementsPerPlan,
+                repeatOrderMillis,
+                Long.MAX_VALUE);
+    }
+
     /// Suspect after 3 s, 20 s more for a new leader, look every 500 ms, plan every 10 s, 1,000
-    /// gangs a plan, repeat after 10 s.
+    /// gangs a plan, repeat after 10 s, 5,000 steps.
     public static final BrainConfig DEFAULT =
-            new BrainConfig(3_000, 20_000, 500, 10_000, true, 1_000, 10_000);
+            new BrainConfig(3_000, 20_000, 500, 10_000, true, 1_000, 10_000, 5_000);
 
     /// {@return the same with another time until suspicion}
     public BrainConfig withSuspectAfterMillis(long value) {
         return BrainConfigBuilder.builder(this).suspectAfterMillis(value).build();
     }
 
-    /// {@return the same without the safety net}
+    /// {@return the same for a simulation: no safety net, and no requests that wait}
     public BrainConfig planningWhenAsked() {
-        return BrainConfigBuilder.builder(this).plansUnasked(false).build();
+        return BrainConfigBuilder.builder(this)
+                .plansUnasked(false)
+                .maxDecisionSteps(Long.MAX_VALUE)
+                .build();
     }
 }

@@ -73,8 +73,7 @@ final class ClaimedStarts {
     /// queue.
     void startElsewhere() {
         for (Waiting one : waiting) {
-            if (cycle.placements.size() >= cycle.mostPlacements
-                    || cycle.spent() > Cycle.BUDGET / 2) {
+            if (cycle.isFull() || cycle.spent() > Cycle.BUDGET / 2) {
                 return;
             }
             int mark = free.mark();

@@ -65,7 +65,7 @@ final class Cycle {
     final FreeIndex free;
     final PolicySpec policy;
     final long now;
-    final int mostPlacements;
+    private final CycleLimits limits;
     final Placer placer;
     final Rules rules;
     final RuleView view;
@@ -87,9 +87,10 @@ final class Cycle {
     private int considered;
     private long work;
     private long startWork;
+    private long claimWork;
     private boolean goesOn;
 
-    Cycle(SchedulerState state, PolicySpec policy, long now, int mostPlacements) {
+    Cycle(SchedulerState state, PolicySpec policy, long now, CycleLimits limits) {
         this.state = state;
         this.queue = state.pending();
 
@@ -101,7 +102,7 @@ final class Cycle {
 
         this.policy = policy;
         this.now = now;
-        this.mostPlacements = mostPlacements;
+        this.limits = limits;
         this.placer = Placer.of(state, policy);
         this.work = -free.steps();
         this.preemption =
@@ -163,7 +164,7 @@ final class Cycle {
                         blockedBy,
                         reasons,
                         cutOffTotals()),
-                goesOn ? now : againAt());
+                goesOn() ? now : againAt());
     }
 
     private SortedMap<CutOff, Long> cutOffTotals() {
@@ -205,7 +206,17 @@ final class Cycle {
     boolean mayMove() {
         return preemption.filter(by -> !by.evictions().isEmpty()).isEmpty()
                 && shrink.shrunk().isEmpty()
-                && placements.size() < mostPlacements;
+                && !isFull();
+    }
+
+    /// {@return whether the plan takes no further job}
+    boolean isFull() {
+        return placements.size() >= limits.placements() || endsEarly();
+    }
+
+    /// {@return whether its decisions have used [CycleLimits#decisionSteps]}
+    boolean endsEarly() {
+        return startWork + claimWork >= limits.decisionSteps();
     }
 
     /// Starts the promised jobs whose time has come, whatever the order says.
@@ -293,12 +304,16 @@ final class Cycle {
         startWork += steps;
     }
 
+    void countClaim(long steps) {
+        claimWork += steps;
+    }
+
     void count(long steps) {
         work += steps;
     }
 
     boolean goesOn() {
-        return goesOn;
+        return goesOn || endsEarly();
     }
 
     /// Asks for another cycle at once.

@@ -59,7 +59,7 @@ final class DemandWalk {
                 refusedTogether(demand);
             }
         }
-        while (!demands.isEmpty() && cycle.placements.size() < cycle.mostPlacements) {
+        while (!demands.isEmpty() && !cycle.isFull()) {
             // What was refused rests, so the next cycle goes on here. Preemption has its own
             // budget.
             if (cycle.preemption.isEmpty()
@@ -72,6 +72,9 @@ final class DemandWalk {
             Demand demand = demands.first();
             QueuedJob head = demand.ready().first().head();
             makeRoomBefore(Optional.of(head));
+            if (cycle.endsEarly()) {
+                return;
+            }
             while (!resting.isEmpty() && resting.peek().before(head)) {
                 refused(resting.remove());
             }
@@ -127,7 +130,7 @@ final class DemandWalk {
         while (moves(next)) {
             // The first in line comes first, whatever it is.
         }
-        while (!refusedOnes.isEmpty()) {
+        while (!refusedOnes.isEmpty() && !cycle.endsEarly()) {
             Shape shape = refusedOnes.element();
             QueuedJob head = shape.head();
             if (next.isPresent() && !head.before(next.get())) {

@@ -51,6 +51,7 @@ final class MadeRoom {
         }
         // The job must keep the rules even if the slowest gang uses its whole grace period.
         long delay = cycle.rules.isPlain() ? 0 : cycle.state.running().longestGraceMillis();
+        long before = cycle.work();
         Run whole = Run.claim(head.job(), cycle.now, delay);
         List<Allocation> place = shrinks ? shrinksFor(head, whole) : List.of();
         // Who gives workers in this cycle is not looked at as a victim in the same one.
@@ -68,6 +69,7 @@ final class MadeRoom {
             return false;
         }
         cycle.rules.count(whole.withPlaces(place.size()));
+        cycle.countClaim(cycle.work() - before);
         cycle.settled.add(head.job().jobId());
         keptLast = place;
         cycle.pass(shape);

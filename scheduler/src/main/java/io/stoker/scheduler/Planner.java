@@ -36,9 +36,19 @@ public final class Planner {
             Predicate<String> queuePaused,
             long now,
             int mostPlacements) {
+        return plan(state, policy, queuePaused, now, CycleLimits.of(mostPlacements));
+    }
+
+    /// The same, with a limit on the work too.
+    public static CyclePlan plan(
+            SchedulerState state,
+            PolicySpec policy,
+            Predicate<String> queuePaused,
+            long now,
+            CycleLimits limits) {
         begin(state, queuePaused, now);
-        return LoneStart.plan(state, policy, now, mostPlacements)
-                .orElseGet(() -> new Cycle(state, policy, now, mostPlacements).run());
+        return LoneStart.plan(state, policy, now, limits.placements())
+                .orElseGet(() -> new Cycle(state, policy, now, limits).run());
     }
 
     /// Plans one cycle the long way, whoever waits: what [#plan] must come to.
@@ -49,7 +59,7 @@ public final class Planner {
             long now,
             int mostPlacements) {
         begin(state, queuePaused, now);
-        return new Cycle(state, policy, now, mostPlacements).run();
+        return new Cycle(state, policy, now, CycleLimits.of(mostPlacements)).run();
     }
 
     private static void begin(SchedulerState state, Predicate<String> queuePaused, long now) {

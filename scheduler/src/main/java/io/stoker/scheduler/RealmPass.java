@@ -67,7 +67,8 @@ final class RealmPass {
                     .get()
                     .run(realm, guard.head().or(trial::unpassed), trial::mayStart);
         }
-        if (cycle.mayGrow(realm)) {
+        // Jobs that had no turn come before growth.
+        if (cycle.mayGrow(realm) && !cycle.endsEarly()) {
             boolean all = cycle.policy.elastic();
             Set<RunningGang> changed = new LinkedHashSet<>(cycle.shrink.shrunk());
             changed.addAll(cycle.claimed.victims());

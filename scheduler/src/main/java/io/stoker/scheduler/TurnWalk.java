@@ -67,7 +67,7 @@ final class TurnWalk {
         start();
         boolean suspended = false;
         boolean complete = false;
-        while (cycle.placements.size() < cycle.mostPlacements) {
+        while (!cycle.isFull()) {
             feed.ifPresent(LaneFeed::beforeTurn);
             Optional<Shape> next = line.next();
             countLineSteps();
@@ -86,7 +86,8 @@ final class TurnWalk {
             feed.get().end(complete);
         }
 
-        if (suspended && queue.lanes().isRepeating(realm, version())) {
+        // A cycle that ends early leaves an unfinished round as it is.
+        if (cycle.endsEarly() || (suspended && queue.lanes().isRepeating(realm, version()))) {
             return;
         }
         if (suspended) {

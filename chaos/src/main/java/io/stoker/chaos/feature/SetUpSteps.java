@@ -2,6 +2,7 @@ package io.stoker.chaos.feature;
 
 import io.stoker.chaos.script.Step;
 import io.stoker.control.BrainConfig;
+import io.stoker.control.BrainConfigBuilder;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
@@ -25,6 +26,7 @@ final class SetUpSteps {
     static final List<String> VERBS =
             List.of(
                     "plan-on-demand",
+                    "short-cycles",
                     "mig",
                     "pods-only",
                     "kubernetes",
@@ -66,6 +68,8 @@ final class SetUpSteps {
             }
             if (step.word(0).equals("plan-on-demand")) {
                 config = ON_DEMAND;
+            } else if (step.word(0).equals("short-cycles")) {
+                config = BrainConfigBuilder.builder(config).maxDecisionSteps(1).build();
             } else if (VERBS.contains(step.word(0))) {
                 nodes.replaceAll(
                         node -> node.name().equals(step.word(1)) ? equip(node, step) : node);

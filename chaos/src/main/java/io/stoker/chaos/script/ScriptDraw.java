@@ -415,6 +415,9 @@ public final class ScriptDraw {
     }
 
     private void rareFeatures(long seed) {
+        if (seed % 19 == 7) {
+            steps.add(new Step(0, "short-cycles"));
+        }
         if (seed % 13 == 12) {
             reruns();
         }

@@ -11,6 +11,7 @@ import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
 import io.stoker.model.PriceEvent;
+import io.stoker.scheduler.CycleLimits;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.Stillness;
@@ -309,7 +310,7 @@ public final class SchedulingLoop implements Loop {
                     // The commit judges at this time: the clock of an earlier leader may have been
                     // ahead.
                     Math.max(now, state.lastAt()),
-                    config.mostPlacementsPerPlan());
+                    new CycleLimits(config.mostPlacementsPerPlan(), config.maxDecisionSteps()));
         } catch (RuntimeException bug) {
             throw new PlanningFailure(bug);
         }

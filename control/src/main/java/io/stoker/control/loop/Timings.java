@@ -15,4 +15,6 @@ public interface Timings {
     int mostPlacementsPerPlan();
 
     long repeatOrderMillis();
+
+    long maxDecisionSteps();
 }

@@ -33,6 +33,9 @@ public final class TelemetryCodec {
 
     /// {@return the message with `NaN` or -1 for each value that is marked or impossible}
     public static GpuTelemetry restoreUnknown(GpuTelemetry received) {
+        if (isComplete(received)) {
+            return received;
+        }
         GpuTelemetry.Builder gpu = received.toBuilder();
         if (unknown(
                 received, GpuTelemetry.UTILIZATION_RATIO_FIELD_NUMBER, gpu.getUtilizationRatio())) {
@@ -66,6 +69,16 @@ public final class TelemetryCodec {
             gpu.setEccUncorrected(-1);
         }
         return gpu.build();
+    }
+
+    private static boolean isComplete(GpuTelemetry gpu) {
+        return gpu.getUnknown() == 0
+                && valid(gpu.getUtilizationRatio())
+                && valid(gpu.getTemperatureCelsius())
+                && valid(gpu.getPowerWatts())
+                && gpu.getMemoryUsedBytes() >= 0
+                && gpu.getEnergyMillijoules() >= 0
+                && gpu.getEccUncorrected() >= 0;
     }
 
     private static void mark(GpuTelemetry.Builder gpu, int field) {

@@ -55,16 +55,29 @@ public final class IdleIndex {
     /// {@return the idle cluster, for transactions} No [Listing#exclude] may be in force on the
     /// real one.
     public FreeIndex free() {
+        return apply(Integer.MAX_VALUE);
+    }
+
+    /// Applies some changes ahead of time, so that no single cycle must copy a whole fleet.
+    public void prepare(int maxNodes) {
+        if (!changed.isEmpty()) {
+            apply(maxNodes);
+        }
+    }
+
+    private FreeIndex apply(int maxNodes) {
         if (copy == null) {
             copy = new FreeIndex();
         }
         if (roster.hardware.isEnabled()) {
             copy.hardware().enable();
         }
-        for (int node = changed.nextSetBit(0); node >= 0; node = changed.nextSetBit(node + 1)) {
+        int node = changed.nextSetBit(0);
+        for (int done = 0; node >= 0 && done < maxNodes; done++) {
             update(copy, node);
+            changed.clear(node);
+            node = changed.nextSetBit(node + 1);
         }
-        changed.clear();
         copy.power().copyBudgets(power);
         return copy;
     }

@@ -281,7 +281,10 @@ public final class Specials {
     /// @return whether it differs from what was known
     boolean observe(int node, NodeCondition condition) {
         boolean news = !conditions[node].equals(condition);
-        conditions[node] = condition;
+        // An equal, newer object would only be work for the collector.
+        if (news) {
+            conditions[node] = condition;
+        }
         return news;
     }
 

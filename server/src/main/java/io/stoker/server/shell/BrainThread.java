@@ -53,6 +53,7 @@ final class BrainThread {
     private static final int MOST_MESSAGES_PER_TURN = 4_096;
     private static final long RECOVERY_CHECK_MILLIS = 100;
     private static final long REPORT_POLL_NANOS = 2_000_000;
+    private static final int NODES_PREPARED_PER_TURN = 64;
 
     // Shared with LiveShell, on any thread.
     final ViewStore views;
@@ -253,6 +254,9 @@ final class BrainThread {
     private void endTurn(long now) {
         admitReports(now);
         deferredNanos = 0;
+        if (isLarge()) {
+            core.state().free().idle().prepare(NODES_PREPARED_PER_TURN);
+        }
         if (core.isWakeDue(now) && isLarge()) {
             publish(now);
             deferredNanos = pace.waitNanos(System.nanoTime(), callers.get() > 0);
@@ -264,7 +268,8 @@ final class BrainThread {
         boolean due = core.isWakeDue(now);
         core.wakeIfDue(now);
         if (due) {
-            pace.ran(began, BrainTimes.sinceIfLong(began, times.plan));
+            BrainTimes.sinceIfLong(began, times.plan);
+            pace.ran();
         }
         publish(now);
     }

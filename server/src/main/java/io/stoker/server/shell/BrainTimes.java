@@ -43,9 +43,10 @@ public final class BrainTimes {
     }
 
     /// The same for work of which most takes microseconds.
-    static long sinceIfLong(long nanos, DistributionDataPoint phase) {
-        long now = System.nanoTime();
-        return now - nanos > 1_000_000 ? since(nanos, phase) : now;
+    static void sinceIfLong(long nanos, DistributionDataPoint phase) {
+        if (System.nanoTime() - nanos > 1_000_000) {
+            since(nanos, phase);
+        }
     }
 
     public void register(PrometheusRegistry registry) {

@@ -1,16 +1,14 @@
 package io.stoker.server.shell;
 
 /// When the loops of a large cluster may run. A cycle blocks the brain's thread, so requests that
-/// are under way finish first, and a cycle is followed by a pause in which changes gather.
+/// are under way finish first.
 final class PlanningPace {
     /// Waiting jobs and nodes together. Below it, a reply shows the result of the cycle that it
     /// caused.
     static final int LARGE = 2_000;
 
-    private static final long MAX_PAUSE_NANOS = 200_000_000;
     private static final long MAX_DELAY_NANOS = 200_000_000;
 
-    private long pauseEndNanos = System.nanoTime();
     private long dueSinceNanos;
     private boolean due;
 
@@ -20,12 +18,10 @@ final class PlanningPace {
             due = true;
             dueSinceNanos = now;
         }
-        return Math.max(
-                pauseEndNanos - now, requestsOpen ? dueSinceNanos + MAX_DELAY_NANOS - now : 0);
+        return requestsOpen ? dueSinceNanos + MAX_DELAY_NANOS - now : 0;
     }
 
-    void ran(long began, long ended) {
+    void ran() {
         due = false;
-        pauseEndNanos = ended + Math.min(MAX_PAUSE_NANOS, 2 * (ended - began));
     }
 }

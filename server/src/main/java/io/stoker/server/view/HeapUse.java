@@ -3,6 +3,7 @@ package io.stoker.server.view;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -13,14 +14,16 @@ public final class HeapUse {
 
     private static final int CALLS_PER_MEASUREMENT = 16;
 
+    private static final List<MemoryPoolMXBean> POOLS =
+            ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(MemoryPoolMXBean::isCollectionUsageThresholdSupported)
+                    .toList();
+
     private HeapUse() {}
 
     /// {@return what the last collections left}
     public static long measureLiveBytes() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(MemoryPoolMXBean::isCollectionUsageThresholdSupported)
-                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
-                .sum();
+        return POOLS.stream().mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
     }
 
     /// {@return what the old generation holds now, with its garbage}

@@ -12,6 +12,7 @@ final class NodeTelemetry {
     private static final int FIELDS = 10;
 
     volatile Views.Stall stall = Views.Stall.NONE;
+    volatile long heardAt;
 
     private long[] values = new long[0];
     private long diskFreeBytes;

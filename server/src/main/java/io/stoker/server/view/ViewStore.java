@@ -56,7 +56,6 @@ import java.util.stream.Stream;
 public final class ViewStore implements Views {
 
     private final Map<Integer, NodeTelemetry> telemetry = new ConcurrentHashMap<>();
-    private final Map<Integer, Long> heardAt = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
     private final Map<Integer, List<WorkerTotal>> totals = new ConcurrentHashMap<>();
     private final WantedDrains drains = new WantedDrains();
@@ -125,7 +124,6 @@ public final class ViewStore implements Views {
         drains.forget(id);
         waits.forget(id);
         telemetry.remove(id);
-        heardAt.remove(id);
         node(id).ifPresent(node -> formerNodes.put(id, node.spec().name()));
         formerNodes.headMap(id - FORMER_NODES_KEPT).clear();
     }
@@ -192,7 +190,6 @@ public final class ViewStore implements Views {
         drains.clear();
         waits.clear();
         telemetry.clear();
-        heardAt.clear();
         lastCycle = Optional.empty();
     }
 
@@ -363,7 +360,7 @@ public final class ViewStore implements Views {
 
     /// Notes that a node spoke.
     public void heard(int nodeId, long at) {
-        heardAt.put(nodeId, at);
+        telemetry.computeIfAbsent(nodeId, _ -> new NodeTelemetry()).heardAt = at;
     }
 
     @Override
@@ -515,7 +512,7 @@ public final class ViewStore implements Views {
 
     @Override
     public long lastHeardAt(int nodeId) {
-        return heardAt.getOrDefault(nodeId, 0L);
+        return telemetry.get(nodeId) instanceof NodeTelemetry known ? known.heardAt : 0;
     }
 
     @Override

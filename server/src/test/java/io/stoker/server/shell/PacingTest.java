@@ -15,11 +15,11 @@ class PacingTest {
     @Test
     void planningYieldsToRequestsOnlyForABoundedTime() {
         var pace = new PlanningPace();
-        pace.ran(0, 30 * MILLI);
-        assertThat(pace.waitNanos(30 * MILLI, false)).isEqualTo(60 * MILLI);
-        assertThat(pace.waitNanos(90 * MILLI, false)).isZero();
-        assertThat(pace.waitNanos(90 * MILLI, true)).isPositive();
+        assertThat(pace.waitNanos(30 * MILLI, false)).isZero();
+        assertThat(pace.waitNanos(90 * MILLI, true)).isEqualTo(140 * MILLI);
         assertThat(pace.waitNanos(230 * MILLI, true)).isZero();
+        pace.ran();
+        assertThat(pace.waitNanos(300 * MILLI, true)).isEqualTo(200 * MILLI);
     }
 
     @Test

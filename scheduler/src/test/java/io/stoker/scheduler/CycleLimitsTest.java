@@ -1,0 +1,77 @@
+package io.stoker.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Plan;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.PreemptionRules;
+import io.stoker.scheduler.job.RunningGang;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Cycles that end after their first decision, as large ones do on a live controller.
+class CycleLimitsTest {
+    private static final CycleLimits SHORT = new CycleLimits(Integer.MAX_VALUE, 1);
+
+    private static CyclePlan plan(PreemptionWorld world) {
+        return Planner.plan(world.state, world.policy, _ -> false, world.now, SHORT);
+    }
+
+    private static PreemptionWorld world(String order, String backfill) {
+        return new PreemptionWorld(
+                PolicySpec.PLAIN.withOrder(order).withBackfill(backfill).withPreemption("priority"),
+                4,
+                8);
+    }
+
+    /// {@return the plans until the planner asks for no further cycle}
+    private static List<Plan> settle(PreemptionWorld world) {
+        List<Plan> plans = new ArrayList<>();
+        CyclePlan cycle;
+        do {
+            cycle = plan(world);
+            world.carryOut(cycle.plan());
+            plans.add(cycle.plan());
+            assertThat(plans).hasSizeLessThan(200);
+        } while (cycle.againAt() == world.now);
+        return plans;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"priority,none", "priority,easy", "multifactor,easy"})
+    void eachCycleDecidesOneJobAndAsksForTheNext(String order, String backfill) {
+        PreemptionWorld world = world(order, backfill);
+        for (int i = 0; i < 4; i++) {
+            world.submit(
+                    Clusters.spec(1, 8)
+                            .withPriority(100)
+                            .withPreemption(new PreemptionRules(true, 0)));
+        }
+        assertThat(settle(world))
+                .extracting(plan -> plan.placements().size())
+                .containsExactly(1, 1, 1, 1, 0);
+
+        world.now += 3_600_000;
+        for (int i = 0; i < 4; i++) {
+            world.submit(Clusters.spec(1, 8).withPriority(900));
+        }
+
+        assertThat(settle(world))
+                .extracting(plan -> plan.evictions().size())
+                .containsExactly(1, 1, 1, 1, 0);
+        assertThat(world.live()).extracting(RunningGang::jobId).containsExactly(5L, 6L, 7L, 8L);
+    }
+
+    @Test
+    void aCycleWithoutADecisionAsksForNoOther() {
+        PreemptionWorld world = world("priority", "easy");
+        world.submit(Clusters.spec(4, 8));
+        settle(world);
+        world.submit(Clusters.spec(1, 8));
+
+        assertThat(settle(world)).singleElement().matches(Plan::isEmpty);
+    }
+}
