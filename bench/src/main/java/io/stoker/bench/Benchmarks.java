@@ -31,6 +31,7 @@ import io.stoker.bench.simulation.EstimateBenchmark;
 import io.stoker.bench.simulation.FidelityBenchmark;
 import io.stoker.bench.simulation.SimulateBenchmark;
 import io.stoker.bench.simulation.WhatIfBenchmark;
+import io.stoker.bench.throughput.AgentsBenchmark;
 import io.stoker.bench.throughput.ArrayBenchmark;
 import io.stoker.bench.throughput.CheckpointBenchmark;
 import io.stoker.bench.throughput.DurableBenchmark;
@@ -62,6 +63,7 @@ final class Benchmarks {
                     new ReassignBenchmark(),
                     new FairBenchmark(),
                     new SubmitBenchmark(),
+                    new AgentsBenchmark(),
                     new ArrayBenchmark(),
                     new LatencyBenchmark(),
                     new GatewayBenchmark(),

@@ -116,4 +116,12 @@ class RecoveryIT {
         List<String> changes = List.of("jobs=500", "bytes=100000", "stoker=" + stoker);
         assertThat(benchmark.run(Parameters.of(benchmark.defaults(), changes)).rows()).hasSize(5);
     }
+
+    @Test
+    void jobsOnRealAgentsTakeAtLeastTheirRunTime() throws Exception {
+        Map<String, Object> row = onlyRow("agents", "agents=2", "jobsEach=2", "jobSeconds=1");
+
+        assertThat((double) row.get("efficiency")).isStrictlyBetween(0.0, 1.0);
+        assertThat((double) row.get("scrapeMillis")).isPositive();
+    }
 }

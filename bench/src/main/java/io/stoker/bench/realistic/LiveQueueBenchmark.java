@@ -287,6 +287,8 @@ public final class LiveQueueBenchmark implements Benchmark {
                         pollers.answers(),
                         "controllerCores",
                         cpu / wall,
+                        "scrapeMillis",
+                        cluster.scrapeMillis(),
                         "liveHeapMib",
                         cluster.liveHeapMib());
         return result(parameters, millis.length / cpu, wall, cpu, List.of(row));

@@ -8,6 +8,7 @@ import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
+import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ public final class LiveCluster implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OPEN = "--insecure-loopback";
     private static final long READY_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final int SCRAPES = 11;
 
     private final List<String> command;
     private final Path folder;
@@ -183,6 +185,22 @@ public final class LiveCluster implements AutoCloseable {
                         .strip()
                         .split("\\s+");
         return Long.parseLong(words[words.length - 1]) / 1_048_576.0;
+    }
+
+    /// {@return the median time of several requests for all metrics}
+    public double scrapeMillis() throws IOException {
+        double[] millis = new double[SCRAPES];
+        try (HttpLink link = connect()) {
+            for (int i = 0; i < millis.length; i++) {
+                long began = System.nanoTime();
+                int status = link.get("/metrics").status();
+                millis[i] = (System.nanoTime() - began) / 1e6;
+                if (status != 200) {
+                    throw new IOException("/metrics: expected 200, found " + status);
+                }
+            }
+        }
+        return Distribution.of(millis).p50();
     }
 
     private static double seconds(ProcessHandle handle) {

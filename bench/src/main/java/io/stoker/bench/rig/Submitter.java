@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 
 /// Submits jobs to a live cluster, one HTTP request each, over a few connections.
 public final class Submitter {
@@ -28,6 +29,17 @@ public final class Submitter {
     /// @return when each was sent, by its number, in epoch milliseconds
     public long[] submit(String prefix, int jobs, int millis, int perSecond)
             throws IOException, InterruptedException {
+        return submit(
+                jobs,
+                perSecond,
+                i ->
+                        "{\"name\":\"%s-%d\",\"gpus\":1,\"workload\":{\"executor\":\"sleep\",\"duration_ms\":%d}}"
+                                .formatted(prefix, i, millis));
+    }
+
+    /// The same with a job file for each number.
+    public long[] submit(int jobs, int perSecond, IntFunction<String> file)
+            throws IOException, InterruptedException {
         long[] sentAt = new long[jobs];
         AtomicInteger next = new AtomicInteger();
         ConcurrentLinkedQueue<IOException> failures = new ConcurrentLinkedQueue<>();
@@ -38,7 +50,7 @@ public final class Submitter {
                     Thread.ofPlatform()
                             .start(() -> {
                                 try (HttpLink link = cluster.connect()) {
-                                    drain(link, prefix, millis, perSecond, start, next, sentAt);
+                                    drain(link, file, perSecond, start, next, sentAt);
                                 } catch (IOException e) {
                                     failures.add(e);
                                 } catch (InterruptedException e) {
@@ -58,8 +70,7 @@ public final class Submitter {
 
     private void drain(
             HttpLink link,
-            String prefix,
-            int millis,
+            IntFunction<String> file,
             int perSecond,
             long start,
             AtomicInteger next,
@@ -74,10 +85,7 @@ public final class Submitter {
                 }
             }
             sentAt[i] = System.currentTimeMillis();
-            String body =
-                    "{\"name\":\"%s-%d\",\"gpus\":1,\"workload\":{\"executor\":\"sleep\",\"duration_ms\":%d}}"
-                            .formatted(prefix, i, millis);
-            HttpLink.Reply reply = link.post("/api/v1/jobs?fields=metadata.id", body);
+            HttpLink.Reply reply = link.post("/api/v1/jobs?fields=metadata.id", file.apply(i));
             if (reply.status() != 201) {
                 throw new IOException(
                         "expected 201, found %d: %s".formatted(reply.status(), reply.body()));
