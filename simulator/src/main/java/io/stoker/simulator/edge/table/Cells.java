@@ -20,24 +20,16 @@ public final class Cells {
 
     private static final Pattern SPAN =
             Pattern.compile(
-                    "(?:(\\d{1,6})(?:-| days?,? ))?(?:(\\d{1,3}):)?(\\d{1,3}):(\\d{2})(?:\\.\\d+)?");
+                    "(?:(\\d{1,6})(?:-| days?,? ))?(?:(\\d{1,5}):)?(\\d{1,3}):(\\d{2})(?:\\.\\d+)?");
 
     private static final Pattern ABSENT =
             Pattern.compile("(?i)|-|unknown|none|null|\\(null\\)|nan|nat|n/?a|\\\\N");
-    private static final Pattern DATE_IN_DIGITS =
-            Pattern.compile("4\\d{4}[.,]\\d{5,}|20\\d{10}(\\d\\d)?");
 
     private Cells() {}
 
     /// {@return whether a cell says that it has no value}
     public static boolean isAbsent(String text) {
         return ABSENT.matcher(text).matches();
-    }
-
-    /// {@return whether a number may be a spreadsheet's count of days, or a date without
-    /// punctuation}
-    public static boolean isDateInDigits(String text) {
-        return DATE_IN_DIGITS.matcher(text).matches();
     }
 
     /// {@return the number in a cell}
@@ -81,7 +73,7 @@ public final class Cells {
         return Long.parseLong(text) * 1_000;
     }
 
-    private static IllegalArgumentException notATime(String column, String text) {
+    static IllegalArgumentException notATime(String column, String text) {
         return new IllegalArgumentException(
                 "%s: expected a time such as 2026-01-31T09:30:00, found \"%s\""
                         .formatted(column, text));

@@ -46,10 +46,10 @@ public record Header(int line, char separator, List<String> names, List<Integer>
         return all;
     }
 
-    /// {@return the fields of one line that has no separator inside quotes}
+    /// {@return the fields of one line}
     public List<String> split(String text) {
         if (ends.isEmpty()) {
-            return Stream.of(text.split(Pattern.quote("" + separator), -1))
+            return separated(text).stream()
                     .map(field -> field.strip().replaceAll("^\"|\"$", "").strip())
                     .toList();
         }
@@ -63,6 +63,18 @@ public record Header(int line, char separator, List<String> names, List<Integer>
             int to = Math.min(end, text.length());
             fields.add(text.substring(from, to).strip());
             from = to;
+        }
+        return fields;
+    }
+
+    private List<String> separated(String text) {
+        List<String> fields = new ArrayList<>();
+        for (int from = 0; from <= text.length(); ) {
+            int closed = text.startsWith("\"", from) ? text.indexOf('"', from + 1) : from;
+            int next = text.indexOf(separator, Math.max(from, closed));
+            int to = next < 0 ? text.length() : next;
+            fields.add(text.substring(from, to));
+            from = to + 1;
         }
         return fields;
     }

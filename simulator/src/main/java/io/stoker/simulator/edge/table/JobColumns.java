@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.table;
 
 import static io.stoker.simulator.edge.table.JobColumn.DURATION;
+import static io.stoker.simulator.edge.table.JobColumn.ELIGIBLE;
 import static io.stoker.simulator.edge.table.JobColumn.END;
 import static io.stoker.simulator.edge.table.JobColumn.GPUS;
 import static io.stoker.simulator.edge.table.JobColumn.GPUS_PER_WORKER;
@@ -30,6 +31,9 @@ public final class JobColumns {
 
     /// In place of a column's name: the table has no such column.
     public static final String NONE = "none";
+
+    /// The unit of dates that a spreadsheet saved as numbers.
+    static final String SERIAL = "serial";
 
     private static final String UNITS = "ms|millis|s|secs?|seconds|m|mins?|minutes|h|hours";
 
@@ -109,28 +113,66 @@ public final class JobColumns {
                 has(START)
                         && has(END)
                         && !name(DURATION).matches("Elapsed|ELAPSED|(?i)elapsedraw")
-                        && !all(head, DURATION, ".*:.*"));
+                        && !all(head, DURATION, ".*:.*|.* second\\(s\\)"));
+        // Beside PBS's qtime or ctime, etime is when a job became eligible. Elsewhere it may be the
+        // end.
+        dropIf(ELIGIBLE, is(ELIGIBLE, "etime") && !is(SUBMIT, "[qc]time"));
+        // LSF counts the GPUs of one host.
+        if (is(NODES, "nexechost") && is(GPUS, "gpunum") && !given.containsKey(GPUS.key())) {
+            names.putIfAbsent(GPUS_PER_WORKER, name(GPUS));
+            names.remove(GPUS);
+        }
         dropIf(WAIT, has(START) && has(SUBMIT));
         // In the tables of Helios and Acme, `queue` is the wait.
         dropIf(PARTITION, is(PARTITION, "queue") && all(head, PARTITION, "[-\\d.,]*"));
         dropIf(GPUS, is(RESOURCES, "(alloc|req)tres") || given.containsKey(GPUS_PER_WORKER.key()));
         dropIf(GPUS_PER_WORKER, has(GPUS) || has(RESOURCES));
         unitIf(DURATION, is(DURATION, "elapsedraw"), "s");
-        unitIf(LIMIT, is(LIMIT, "timelimitr(aw)?") || is(SUBMIT, "timesubmit"), "min");
+        unitIf(LIMIT, is(LIMIT, "timelimitr(aw)?|runtimelimit") || is(SUBMIT, "timesubmit"), "min");
         unitIf(GPUS_PER_WORKER, is(GPUS_PER_WORKER, "plangpu"), "%");
+        shareTimeUnit(head);
         return this;
     }
 
-    private boolean all(List<String> head, JobColumn column, String pattern) {
-        return has(column)
-                && head.stream()
-                        .skip(header.line() + 1L)
-                        .map(header::split)
-                        .filter(cells ->
-                                cells.size() == header.names().size()
-                                        && !cells.equals(header.names()))
-                        .allMatch(cells ->
-                                cells.get(header.names().indexOf(name(column))).matches(pattern));
+    /// A table writes all its instants alike, so one answer or one clear date settles them all.
+    private void shareTimeUnit(List<String> head) {
+        List<String> orders =
+                times(head).flatMap(text -> Dates.order(text).stream()).distinct().toList();
+        String unit =
+                instants()
+                        .map(this::unit)
+                        .filter(one -> !one.isEmpty())
+                        .findFirst()
+                        .orElse(orders.size() == 1 ? orders.getFirst() : "");
+        instants().forEach(column -> unitIf(column, true, unit));
+    }
+
+    private Stream<JobColumn> instants() {
+        return names.keySet().stream().filter(JobColumn::isInstant);
+    }
+
+    Stream<String> times(List<String> head) {
+        return instants().flatMap(column -> cells(head, column));
+    }
+
+    /// {@return whether it has the column, and all its values among these lines match}
+    public boolean all(List<String> head, JobColumn column, String pattern) {
+        return has(column) && cells(head, column).allMatch(text -> text.matches(pattern));
+    }
+
+    private Stream<String> cells(List<String> head, JobColumn column) {
+        return head.stream()
+                .skip(header.line() + 1L)
+                .map(header::split)
+                .filter(cells ->
+                        cells.size() == header.names().size() && !cells.equals(header.names()))
+                .map(cells -> cells.get(header.names().indexOf(name(column))));
+    }
+
+    /// {@return whether the header has the names of Slurm's `sacct`}
+    public boolean isSacct() {
+        return header.missing(List.of("JobID/JobIDRaw", "Submit/Start/Elapsed/ElapsedRaw/State"))
+                .isEmpty();
     }
 
     private boolean is(JobColumn column, String pattern) {
@@ -170,7 +212,7 @@ public final class JobColumns {
     /// {@return the milliseconds in the unit of a column of times, where it is known}
     public OptionalLong unitMillis(JobColumn column) {
         return switch (unit(column)) {
-            case "" -> OptionalLong.empty();
+            case "", SERIAL, "dmy", "mdy" -> OptionalLong.empty();
             case "ms", "millis" -> OptionalLong.of(1);
             case "h", "hours" -> OptionalLong.of(3_600_000);
             default -> OptionalLong.of(unit(column).startsWith("m") ? 60_000 : 1_000);
@@ -194,7 +236,7 @@ public final class JobColumns {
             }
             if (!choice.getValue().equals(NONE) && !isUsable(JobColumn.values()[index])) {
                 return Optional.of(
-                        "columns.%s: expected one of %s or none, for a time perhaps with :ms, :s, :min or :h, found \"%s\""
+                        "columns.%s: expected one of %s or none, for a time perhaps with :ms, :s, :min, :h, :dmy, :mdy or :serial, found \"%s\""
                                 .formatted(
                                         choice.getKey(),
                                         String.join(", ", header.names()),
@@ -223,6 +265,8 @@ public final class JobColumns {
                 switch (column) {
                     case GPUS, GPUS_PER_WORKER -> "%";
                     case RESOURCES -> "\\d+";
+                    case SUBMIT, ELIGIBLE, START, END ->
+                            String.join("|", UNITS, SERIAL, Dates.ORDERS);
                     default -> column.isTime() ? UNITS : "";
                 };
         return has(column) && unit(column).matches("|" + allowed);

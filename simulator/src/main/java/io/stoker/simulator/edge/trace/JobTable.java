@@ -23,11 +23,10 @@ import io.stoker.simulator.edge.table.JobColumn;
 import io.stoker.simulator.edge.table.JobColumns;
 import io.stoker.simulator.edge.table.ResourceLists;
 import io.stoker.simulator.edge.table.TableDetails;
+import io.stoker.simulator.edge.table.TableTimes;
 import io.stoker.simulator.recorded.JobDetails;
 import io.stoker.simulator.workload.RecordedJob;
 import io.stoker.simulator.workload.RecordedJobBuilder;
-import io.stoker.spec.document.Quantities;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -46,17 +45,20 @@ import java.util.regex.Pattern;
 /// job's own row, and are passed over.
 final class JobTable {
     private static final Pattern STEP = Pattern.compile("[\\d_+]+\\.(batch|extern|interactive)");
-    private static final Pattern RUNNING = Pattern.compile("(?i)RUNNING|SUSPENDED|COMPLETING|R|1");
+    private static final Pattern RUNNING =
+            Pattern.compile("(?i)RUN(NING)?|[SU]SUSP|SUSPENDED|COMPLETING|R|1");
 
-    /// As seconds since 1970, this would be after the year 5000.
-    private static final double MIN_EPOCH_MILLIS = 1e11;
+    /// PBS's identifiers end in the name of a server, and are no steps.
+    private static final Pattern SACCT_STEP =
+            Pattern.compile(".+\\.(\\d.*|batch|extern|interactive|TBD)");
 
-    private static final double MAX_MILLIS = 1e14;
+    private static final Pattern CONTROL = Pattern.compile("(\\e\\[[\\d;]*m|\\p{Cc})++");
 
     private final Path file;
     private final JobColumns columns;
     private final CsvRows table;
     private final TableDetails details;
+    private final TableTimes times;
     private final int gpusPerNode;
     private final boolean sacct;
     private final Set<String> notes = new LinkedHashSet<>();
@@ -68,7 +70,6 @@ final class JobTable {
     private int count;
     private int running;
     private boolean anyGpu;
-    private boolean countsMillis;
 
     /// @param gpusPerNode what a job gets for each node where the table does not count GPUs
     JobTable(Path file, Map<String, String> given, int gpusPerNode) {
@@ -79,7 +80,7 @@ final class JobTable {
                 JobColumns.of(head, given)
                         .orElseThrow(() ->
                                 new TraceException(file + ": expected jobs, found an empty file"));
-        sacct = columns.header().missing(List.of("JobID/JobIDRaw")).isEmpty();
+        sacct = columns.isSacct();
         if (columns.problem().orElse(null) instanceof String problem) {
             throw new TraceException(
                     "%s: %s; its header is %s%s"
@@ -91,6 +92,8 @@ final class JobTable {
         }
         table = new CsvRows(file, head, columns.header());
         details = new TableDetails(columns);
+        times = new TableTimes(columns, notes::add, text -> new TraceException(file + ": " + text));
+        times.requireUnit(head);
     }
 
     TraceRead<RecordedJob> read() {
@@ -124,6 +127,11 @@ final class JobTable {
                     "no job has a GPU; Slurm records them only if AccountingStorageTRES has gres/gpu; to count whole nodes, set gpus=none in "
                             + JobColumns.REMEDY);
         }
+        if (columns.has(GPUS) && columns.has(WORKERS)) {
+            notes.add(
+                    "%1$s is taken for the whole job; if it counts one worker's GPUs, set gpusPerWorker=%1$s in %2$s"
+                            .formatted(columns.name(GPUS), JobColumns.REMEDY));
+        }
         notes.forEach(table::note);
         details.notes().forEach(table::note);
         return table;
@@ -131,10 +139,10 @@ final class JobTable {
 
     private void take(CsvRows.Row row, Consumer<RecordedJob> each) {
         String id = columns.has(ID) ? text(row, ID) : Integer.toString(count + 1);
-        if (id.contains(".") && (sacct || STEP.matcher(id).matches())) {
+        if (id.contains(".") && (sacct ? SACCT_STEP : STEP).matcher(id).matches()) {
             return;
         }
-        long submittedAt = time(row, columns.has(SUBMIT) ? SUBMIT : START);
+        long submittedAt = times.time(row, columns.has(SUBMIT) ? SUBMIT : START);
         String state = text(row, STATE);
         OptionalLong ran = runMillis(row, submittedAt);
         boolean runs = columns.has(STATE) ? RUNNING.matcher(state).matches() : ran.isEmpty();
@@ -145,7 +153,7 @@ final class JobTable {
                     "expected a job that ran, found %s after %d s"
                             .formatted(state.isEmpty() ? "an end" : state, run / 1_000));
         }
-        RecordedJob job = job(row, id, submittedAt, startedAt, run);
+        RecordedJob job = job(row, printable(id), submittedAt, startedAt, run);
         count++;
         running += runs ? 1 : 0;
         anyGpu |= job.gpus() > 0;
@@ -172,7 +180,7 @@ final class JobTable {
                         .orElse(-1L);
         String resources = resources(row);
         JobDetails own = details.read(row, resources, eligibleAt - submittedAt, wait);
-        String user = text(row, USER);
+        String user = printable(text(row, USER));
         return new RecordedJob(
                 submittedAt,
                 JobSpec.requireText(columns.name(ID), "job-" + id, 128),
@@ -183,6 +191,11 @@ final class JobTable {
                 "",
                 limitMillis(row),
                 own);
+    }
+
+    /// A stray control character in a name is no reason to lose the job's load.
+    private static String printable(String name) {
+        return CONTROL.matcher(name).replaceAll(" ").strip();
     }
 
     private String resources(CsvRows.Row row) {
@@ -248,16 +261,16 @@ final class JobTable {
 
     private OptionalLong runMillis(CsvRows.Row row, long submittedAt) {
         if (!Cells.isAbsent(text(row, DURATION))) {
-            return OptionalLong.of(span(row, DURATION));
+            return OptionalLong.of(times.span(row, DURATION));
         }
         return happened(row, START, submittedAt) && happened(row, END, submittedAt)
-                ? OptionalLong.of(time(row, END) - time(row, START))
+                ? OptionalLong.of(times.time(row, END) - times.time(row, START))
                 : OptionalLong.empty();
     }
 
     private Optional<Long> startedAt(CsvRows.Row row, long submittedAt, long run) {
         Optional<Long> endedAt = optionalTime(row, END, submittedAt);
-        return details.optional(row, WAIT, _ -> submittedAt + span(row, WAIT))
+        return details.optional(row, WAIT, _ -> submittedAt + times.span(row, WAIT))
                 .or(() -> optionalTime(row, START, submittedAt))
                 .or(() -> endedAt.map(end -> end - run));
     }
@@ -267,74 +280,12 @@ final class JobTable {
         String text = text(row, column);
         return !Cells.isAbsent(text)
                 && !text.startsWith("-1")
-                && (submittedAt == 0 || time(row, column) > 0);
+                && (submittedAt == 0 || times.time(row, column) > 0);
     }
 
     private Optional<Long> optionalTime(CsvRows.Row row, JobColumn column, long submittedAt) {
-        return details.optional(row, column, _ -> time(row, column))
+        return details.optional(row, column, _ -> times.time(row, column))
                 .filter(at -> at > 0 || submittedAt == 0);
-    }
-
-    private long time(CsvRows.Row row, JobColumn column) {
-        String name = columns.name(column);
-        Optional<BigDecimal> number = row.exact(name);
-        if (number.isEmpty()) {
-            try {
-                return row.time(name);
-            } catch (IllegalArgumentException wrong) {
-                throw sacct
-                        ? new IllegalArgumentException(
-                                wrong.getMessage() + "; run sacct with SLURM_TIME_FORMAT=standard",
-                                wrong)
-                        : wrong;
-            }
-        }
-        double value = number.get().doubleValue();
-        boolean large = value >= MIN_EPOCH_MILLIS;
-        countsMillis |= large || columns.unitMillis(column).orElse(0) == 1;
-        if (count == 0
-                && columns.unit(column).isEmpty()
-                && Cells.isDateInDigits(text(row, column))) {
-            throw new TraceException(
-                    "%s: expected a time such as 2026-01-31T09:30:00, or a unit in %s, found \"%s\""
-                            .formatted(name, JobColumns.REMEDY, text(row, column)));
-        }
-        return millis(row, column, value, large ? 1 : 1_000);
-    }
-
-    private long span(CsvRows.Row row, JobColumn column) {
-        String name = columns.name(column);
-        String text = text(row, column);
-        double value = row.exact(name).map(BigDecimal::doubleValue).orElse(-1.0);
-        if (value < 0) {
-            return text.contains(":")
-                    ? Cells.spanMillis(name, text)
-                    : Quantities.durationMillis(text).orElseGet(() -> Cells.spanMillis(name, text));
-        }
-        // Limits are as often minutes as seconds.
-        if (value > 0 && columns.unit(column).isEmpty() && (column == LIMIT || countsMillis)) {
-            throw new TraceException(
-                    "%s: %s: is %s in ms, s, min or h? Say so in %s, such as %s=%s:s"
-                            .formatted(file, name, text, JobColumns.REMEDY, column.key(), name));
-        }
-        return millis(row, column, value, 1_000);
-    }
-
-    private long millis(CsvRows.Row row, JobColumn column, double value, long usualUnit) {
-        double millis = value * columns.unitMillis(column).orElse(usualUnit);
-        if (millis < 0 || millis > MAX_MILLIS) {
-            throw new IllegalArgumentException(
-                    "%s: expected a time from 0 in ms, s, min or h, found \"%s\""
-                            .formatted(columns.name(column), text(row, column)));
-        }
-        if (value > 0 && columns.unit(column).isEmpty()) {
-            notes.add(
-                    "times without a unit are taken for "
-                            + (usualUnit == 1 ? "milliseconds" : "seconds")
-                            + "; for another unit, write COLUMN:min or the like in "
-                            + JobColumns.REMEDY);
-        }
-        return Math.round(millis);
     }
 
     /// {@return the limit; 0 for `UNLIMITED`, `Partition_Limit`, their numbers in Slurm, and
@@ -346,7 +297,7 @@ final class JobTable {
                         || text.equals("-1")
                         || text.startsWith("429496729")
                 ? 0
-                : span(row, LIMIT);
+                : times.span(row, LIMIT);
     }
 
     private String text(CsvRows.Row row, JobColumn column) {

@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.trace;
 import io.stoker.simulator.edge.table.Header;
 import io.stoker.simulator.edge.table.JobColumn;
 import io.stoker.simulator.edge.table.JobColumns;
+import io.stoker.simulator.edge.table.OtherLogs;
 import io.stoker.simulator.edge.table.SeriesColumns;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -107,6 +108,9 @@ public enum TraceFormat {
         if (line.startsWith("{") && line.contains("\"apiVersion\"")) {
             return JOBS;
         }
+        if (OtherLogs.remedy(head).orElse(null) instanceof String remedy) {
+            throw new TraceException("%s has no known format; %s".formatted(file, remedy));
+        }
         if (isSeries(head)) {
             return RATES;
         }
@@ -131,6 +135,10 @@ public enum TraceFormat {
                                         table.has(JobColumn.GPUS)
                                                 && (this == SURF
                                                         || table.has(JobColumn.START)
+                                                        || table.all(
+                                                                head, JobColumn.SUBMIT, ".*:.*")
+                                                        || table.all(
+                                                                head, JobColumn.DURATION, ".*:.*")
                                                         || !table.name(JobColumn.ID)
                                                                 .equalsIgnoreCase("job_id")))
                                 .isPresent()

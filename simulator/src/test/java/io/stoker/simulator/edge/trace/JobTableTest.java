@@ -7,11 +7,13 @@ import io.stoker.simulator.workload.RecordedJob;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JobTableTest {
@@ -67,5 +69,50 @@ class JobTableTest {
                                         Map.of())
                                 .notes())
                 .anyMatch(note -> note.contains("AccountingStorageTRES"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "13/03/2026 12:30",
+                "3/13/2026 12:30:00 PM",
+                "13.03.2026 12:30",
+                "13-Mar-2026 12:30",
+                "March 13, 2026 1:30 pm +01:00",
+                "Fri Mar 13 12:30:00 2026",
+                "20260313123000"
+            })
+    void readsDatesThatHaveOneMeaning(String date) throws IOException {
+        assertThat(
+                        read(
+                                        "job_id,submission_time,duration,num_gpu,start\n\"a,b\",\""
+                                                + date
+                                                + "\",60,1,",
+                                        Map.of())
+                                .originAt())
+                .isEqualTo(Instant.parse("2026-03-13T12:30:00Z").toEpochMilli());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "02/03/2026 00:00, 02/03/2026 08:00, dmy",
+        "3/2/26 12:00 AM, 3/2/26 8:00 AM, mdy",
+        "46083, 46083.333333, serial"
+    })
+    void asksOnceAboutOtherDates(String start, String end, String unit) throws IOException {
+        String text = "start,end,gpus\n%s,%s,1".formatted(start, end);
+
+        assertThatThrownBy(() -> read(text, Map.of())).hasMessageContaining("(" + unit + ")");
+        var read = read(text, Map.of("start", "start:" + unit));
+        assertThat(read.originAt()).isEqualTo(Instant.parse("2026-03-02T00:00:00Z").toEpochMilli());
+        assertThat(read.rows().getFirst().runMillis()).isEqualTo(8 * 3_600_000);
+    }
+
+    @Test
+    void keepsAJobWithItpColumnsADateAndAColouredUser() throws IOException {
+        String text =
+                "job_id,submission_time,duration,num_gpu,user\n1,2026-03-02 08:00,60,1,\033[31mana\033[0m";
+
+        assertThat(read(text, Map.of()).rows().getFirst().user()).isEqualTo("ana");
     }
 }
