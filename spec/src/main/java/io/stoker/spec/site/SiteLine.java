@@ -158,7 +158,9 @@ final class SiteLine {
         return own.stream()
                 .flatMap(pair ->
                         pair.used || pair.value.isEmpty()
-                                ? pair.notes.stream()
+                                ? Stream.concat(
+                                        pair.notes.stream(),
+                                        Keywords.unknown(origin, pair.key, pair.value))
                                 : Stream.of(Remedies.of(origin, pair.key, pair.value)));
     }
 }

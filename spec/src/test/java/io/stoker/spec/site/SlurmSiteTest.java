@@ -171,4 +171,16 @@ class SlurmSiteTest {
         assertThat(site.files().get("nodes.csv")).contains("n,12000,67108864,3,small,a,");
         assertThat(site.leftOut()).anyMatch(line -> line.startsWith("topology.conf: line 2"));
     }
+
+    @Test
+    void reportsMisspeltKeywords() throws IOException {
+        Files.writeString(
+                folder.resolve("slurm.conf"),
+                CONF.replace("limits,qos", "limit,qos").replace("=YES", "=Y")
+                        + "PreemptMode=REQUEU\nSchedulerType=sched/backfill\n");
+
+        assertThat(String.join("\n", SlurmSite.read(folder).leftOut()))
+                .contains("found 'limit'", "found 'Y'", "found 'REQUEU'")
+                .doesNotContain("found 'qos'", "SchedulerType");
+    }
 }
