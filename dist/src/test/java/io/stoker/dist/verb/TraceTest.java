@@ -99,4 +99,19 @@ class TraceTest {
         assertThat(shell.run("trace", "convert", "slurm.txt", "--no-details").out().lines())
                 .contains("0,job-7,2,8,,3600,500,,ana,7200");
     }
+
+    @Test
+    void takesColumnsAsItPrintsThem() throws IOException {
+        Files.writeString(folder.resolve("own.csv"), "came,took,gpus\n5,2,4\n");
+
+        assertThat(
+                        shell.run(
+                                        "trace",
+                                        "convert",
+                                        "own.csv",
+                                        "--columns",
+                                        "submit=came, duration=took:min")
+                                .out())
+                .contains("5,job-1,1,4,,120,");
+    }
 }

@@ -18,8 +18,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The trace that a command line names, and how it is to be read.
@@ -89,11 +92,7 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
             if (Files.isDirectory(file)) {
                 source = new TraceSource(file, TraceFormat.JOURNAL);
             } else if (Files.exists(file)) {
-                source =
-                        TraceSource.of(
-                                file,
-                                from,
-                                SimulateVerb.pairs(arguments.texts("--columns"), "--columns"));
+                source = TraceSource.of(file, from, columns(arguments.texts("--columns")));
             } else {
                 source =
                         TraceSource.preset(name, SimulateVerb.traces(session))
@@ -147,5 +146,12 @@ record TraceArgument(String name, TraceSource source, int gpusPerNode, String gp
         }
         Files.write(out.get(), text.getBytes(StandardCharsets.UTF_8));
         session.say("wrote " + out.get());
+    }
+
+    /// Also takes a list with commas, as the reader prints its choice.
+    private static Map<String, String> columns(List<String> given) {
+        return SimulateVerb.pairs(
+                given.stream().flatMap(list -> Stream.of(list.split(", *(?=\\w+=)"))).toList(),
+                "--columns");
     }
 }

@@ -180,17 +180,28 @@ final class JobTable {
                         .orElse(-1L);
         String resources = resources(row);
         JobDetails own = details.read(row, resources, eligibleAt - submittedAt, wait);
-        String user = printable(text(row, USER));
+        String user = user(row);
+        int gpus = gpus(row, resources, own.request().workers());
+        if (gpus == 0 && own.request().cpuMilli() < 0) {
+            throw new IllegalArgumentException(
+                    "expected a job with GPUs or a count of cores, found neither");
+        }
         return new RecordedJob(
                 submittedAt,
                 JobSpec.requireText(columns.name(ID), "job-" + id, 128),
                 user.isEmpty() ? "unknown" : JobSpec.requireText(columns.name(USER), user, 64),
-                gpus(row, resources, own.request().workers()),
+                gpus,
                 run,
                 0,
                 "",
                 limitMillis(row),
                 own);
+    }
+
+    /// PBS adds the host from which a job was submitted.
+    private String user(CsvRows.Row row) {
+        String user = printable(text(row, USER));
+        return columns.name(USER).equalsIgnoreCase("Job_Owner") ? user.split("@", 2)[0] : user;
     }
 
     /// A stray control character in a name is no reason to lose the job's load.

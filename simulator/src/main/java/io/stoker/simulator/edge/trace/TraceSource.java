@@ -10,6 +10,7 @@ import io.stoker.simulator.workload.PlainRow;
 import io.stoker.simulator.workload.RecordedArrivals.Making;
 import io.stoker.simulator.workload.RecordedJob;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -107,7 +108,7 @@ public record TraceSource(Path file, TraceFormat format, Map<String, String> col
                                     "%s does not count GPUs alone".formatted(format.word()));
                 };
         long first = first(read.requireRows().rows().stream().mapToLong(RecordedJob::submitMillis));
-        return first == 0 ? read : read.map(job -> job.later(-first)).from(first);
+        return first == 0 ? read : read.map(job -> job.later(-first)).from(origin(first));
     }
 
     /// Reads jobs with their workers.
@@ -156,7 +157,7 @@ public record TraceSource(Path file, TraceFormat format, Map<String, String> col
                                 .scan(job -> rows.append(job.inWorkers(making.perWorker(job))));
         long first = first(rows.stream().mapToLong(PlainRow::submitMillis));
         rows.countFrom(first);
-        return table.result(rows).requireRows().from(first);
+        return table.result(rows).requireRows().from(origin(first));
     }
 
     private TraceRead<PlainRow> pods() {
@@ -180,9 +181,16 @@ public record TraceSource(Path file, TraceFormat format, Map<String, String> col
                 0);
     }
 
-    /// {@return the first submission, where it is a date}
-    private static long first(LongStream submissions) {
+    /// {@return the first submission, where it is a date or follows empty days of a table} Those
+    /// would count as idle time.
+    private long first(LongStream submissions) {
         long first = submissions.min().orElse(0);
+        return format == TraceFormat.TABLE && first >= Duration.ofDays(1).toMillis()
+                ? first
+                : origin(first);
+    }
+
+    private static long origin(long first) {
         return first >= LEAST_DATE ? first : 0;
     }
 }

@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.simulator.workload.RecordedJob;
 import java.io.IOException;
@@ -46,7 +47,7 @@ class PublicTablesTest {
     void readsTheTableAsItIs(String name, long limitMinutes) throws IOException {
         RecordedJob job = first(sample(name));
 
-        assertThat(job.user()).startsWith("u1");
+        assertThat(job.user()).isEqualTo("u1");
         assertThat(job.gpus()).isEqualTo(16);
         assertThat(job.details().request().workers()).isEqualTo(2);
         assertThat(job.runMillis()).isEqualTo(600_000);
@@ -61,15 +62,16 @@ class PublicTablesTest {
         Path file = sample(name);
         String command = String.valueOf(catchThrowable(() -> first(file))).split("`")[1];
 
-        assertThat(
-                        new ProcessBuilder("sh", "-c", command)
-                                .directory(folder.toFile())
-                                .start()
-                                .waitFor())
-                .as(command)
-                .isZero();
+        int exit =
+                new ProcessBuilder("sh", "-c", command)
+                        .directory(folder.toFile())
+                        .start()
+                        .waitFor();
+        assumeTrue(exit != 127, "needs jq and awk");
+        assertThat(exit).as(command).isZero();
 
         RecordedJob job = first(folder.resolve("jobs.csv"));
+        assertThat(job.submitMillis()).isZero();
         assertThat(job.gpus()).isEqualTo(16);
         assertThat(job.runMillis()).isEqualTo(600_000);
         assertThat(job.details().waitMillis()).isEqualTo(waitMillis);
