@@ -33,6 +33,7 @@ import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.TunnelBytes;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
+import io.stoker.server.pace.RepeatedRequests;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.LeadListener;
@@ -76,6 +77,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final LiveShell shell;
     private volatile UnaryOperator<JobSpec> secrets = UnaryOperator.identity();
     private final ScriptCommands scripts;
+    private final RepeatedRequests<SlurmAsk> openAsks = new RepeatedRequests<>(System::nanoTime);
     private final long heartbeatMillis;
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
     private final LogQuestions logs;
@@ -406,7 +408,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
             return;
         }
         Thread.startVirtualThread(() ->
-                SlurmAsks.answer(scripts, job.get(), ask)
+                openAsks.serve(ask, () -> SlurmAsks.answer(scripts, job.get(), ask))
                         .ifPresent(answer ->
                                 session.send(ToAgent.newBuilder().setSlurmAnswer(answer).build())));
     }
