@@ -9,6 +9,8 @@ from typing import Any
 
 Json = dict[str, Any]
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
+LINK = {"type": "dashboards", "title": "Stoker", "tags": ["stoker"], "keepTime": True, "asDropdown": False,
+        "includeVars": False, "targetBlank": False, "icon": "dashboard", "tooltip": ""}
 
 
 def expand(query: str) -> str:
@@ -167,7 +169,7 @@ def render(name: str, title: str, variable: tuple[str, str] | None, panels: list
                           "allValue": ".*", "current": {"text": "All", "value": "$__all"}})
     head = {"uid": f"stoker-{name}", "title": f"Stoker: {title}", "tags": ["stoker"], "schemaVersion": 39,
             "graphTooltip": 1, "refresh": "30s", "time": {"from": "now-1h", "to": "now"},
-            "links": [{"type": "dashboards", "tags": ["stoker"], "keepTime": True}], "templating": {"list": variables}}
+            "links": [LINK], "templating": {"list": variables}}
     lines, x, y = [], 0, 0
     for number, panel in enumerate(panels, 1):
         width, height = (6, 4) if panel["type"] == "stat" and y == 0 else (12, 8)
