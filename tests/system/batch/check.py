@@ -5,12 +5,14 @@ import resource
 import signal
 import tempfile
 import unittest
+from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
 from cluster import Cluster, read, request, until
 
+CONFLICT = 4
 cluster: Cluster
 
 
@@ -75,6 +77,28 @@ class BatchTest(unittest.TestCase):
 
         Path("in").write_text(request(0, prompt="changed"))
         self.assert_exit(93, "line 1: the result of '0' is for another request")
+
+    def test_refuses_the_output_of_a_detached_job(self) -> None:
+        write_steps(2)
+        job = cluster.detach()
+        await_results(20)
+        try:
+            self.assert_exit(CONFLICT, f"job {job.id} still writes", "--detach")
+        finally:
+            os.remove("hold1")
+        job.wait(300, check=True)
+        self.assert_exit(0, "40 of 40 completed")
+        self.assert_results(40)
+        self.assertCountEqual(os.listdir(), ["in", "out"])
+
+    def test_refuses_one_of_two_commands_that_start_together(self) -> None:
+        write_steps(2)
+        with ThreadPoolExecutor() as pool:
+            runs = [pool.submit(cluster.batch) for _ in range(2)]
+            wait(runs, 300, FIRST_COMPLETED)
+            os.remove("hold1")
+        self.assertCountEqual([run.result().returncode for run in runs], [0, CONFLICT])
+        self.assert_results(40)
 
     def test_leaves_a_file_that_has_no_results(self) -> None:
         Path("in").write_text(request(0))

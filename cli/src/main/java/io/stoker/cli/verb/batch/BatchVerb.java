@@ -67,6 +67,24 @@ public final class BatchVerb extends NamedVerb {
         }
         StokerClient client = Servers.client(arguments, session);
         var files = new BatchFiles(input.toRealPath(), create(session.path(out)), client, session);
+        try (var lock = new OutputLock(files.output())) {
+            lock.acquire(client, session);
+            long bytesBefore = Files.size(files.output());
+            String id =
+                    JobRequest.ofKeys(job(files, arguments), arguments, session)
+                            .submit(client, session);
+            lock.jobSubmitted(id);
+            if (arguments.has("--detach")) {
+                session.out().println(id);
+                return ExitCode.OK;
+            }
+            int code = RunVerb.watch(client, id, true, true, session);
+            lock.jobEnded();
+            return files.fetch(id, bytesBefore) || code != ExitCode.OK ? code : ExitCode.FAILURE;
+        }
+    }
+
+    private static Map<String, Json> job(BatchFiles files, Arguments arguments) throws IOException {
         Map<String, Json> variables = files.variables();
         arguments.text("--model").ifPresent(name -> variables.put("BATCH_MODEL", Json.of(name)));
         Map<String, Json> job = new TreeMap<>();
@@ -75,15 +93,8 @@ public final class BatchVerb extends NamedVerb {
         job.put("retries", Json.of(6));
         job.put("run", Json.of(JobFeature.BATCH_SCRIPT));
         job.put("env", new Json.Obj(variables));
-        long bytesBefore = Files.size(files.output());
         files.upload().ifPresent(hash -> job.put("upload", Json.of("sha256:" + hash)));
-        String id = JobRequest.ofKeys(job, arguments, session).submit(client, session);
-        if (arguments.has("--detach")) {
-            session.out().println(id);
-            return ExitCode.OK;
-        }
-        int code = RunVerb.watch(client, id, true, true, session);
-        return files.fetch(id, bytesBefore) || code != ExitCode.OK ? code : ExitCode.FAILURE;
+        return job;
     }
 
     /// The job never creates the file, so it can tell whether its node shares it.
