@@ -108,6 +108,8 @@ record JobActions(Controller controller, Question question) {
     }
 
     /// {@return number of what was made or changed}
+    ///
+    /// @throws SlurmError only if the job has ended
     long await(LongFunction<Command> commandAt) {
         try {
             Outcome outcome = controller.propose(commandAt).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -107,13 +107,17 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
         if (NoRequeue.of(job.spec())) {
             throw new SlurmError("Requested operation is presently disabled");
         }
-        if (!job.state().terminal()) {
+        boolean ended = job.state().terminal();
+        if (!ended) {
             actions.running(job)
                     .forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
-            actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
+            try {
+                actions.await(at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
+            } catch (SlurmError endedMeanwhile) {
+                ended = true;
+            }
         }
-        if (job.state().terminal()
-                || job.tasks().isPresent() && views.has(ClusterFeature.ENDED_JOB_REQUEUES)) {
+        if (ended || job.tasks().isPresent() && views.has(ClusterFeature.ENDED_JOB_REQUEUES)) {
             new Asking(actions.controller()).require(ClusterFeature.ENDED_JOB_REQUEUES);
             actions.act(job, at -> new Command.ReopenJob(at, job.id(), held, by));
         }

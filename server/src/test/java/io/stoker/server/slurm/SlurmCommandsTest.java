@@ -12,17 +12,22 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Realm;
 import io.stoker.model.Workload;
+import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
+import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
 import io.stoker.server.view.NotifyRules;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -293,5 +298,48 @@ class SlurmCommandsTest {
         assertThat(after.apply(300_000)).hasLineCount(1);
         assertThatThrownBy(() -> after.apply(300_001))
                 .hasMessage("slurm_load_jobs error: Invalid job id specified");
+    }
+
+    @Test
+    void requeueReopensAJobThatEndsOnItsSignal() {
+        try (var own = new TestCluster()) {
+            own.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            own.join("n1", Realm.REAL, 4);
+            own.ask(at ->
+                    new Command.SubmitJob(
+                            at, JobSpec.named("a").withUser("ana"), Optional.empty()));
+            own.untilRunning(1);
+            BooleanSupplier ended =
+                    () -> own.controller().views().job(1).orElseThrow().state().terminal();
+            InvocationHandler exitsOnSignal =
+                    (_, method, arguments) -> {
+                        if (method.getName().equals("tell")) {
+                            own.exit(1, 0, 0);
+                            TestWaits.await().until(ended::getAsBoolean);
+                        }
+                        return method.invoke(own.controller(), arguments);
+                    };
+            var controller =
+                    (Controller)
+                            Proxy.newProxyInstance(
+                                    getClass().getClassLoader(),
+                                    new Class<?>[] {Controller.class},
+                                    exitsOnSignal);
+            var question =
+                    new Question(
+                            "ana",
+                            "scontrol",
+                            new TreeMap<>(),
+                            List.of("requeue", "1"),
+                            Optional.empty(),
+                            new TreeMap<>(),
+                            "/",
+                            "",
+                            OptionalLong.empty());
+
+            assertThat(((Answer) new SlurmCommands(controller).answer(question)).errors())
+                    .isEmpty();
+            assertThat(ended.getAsBoolean()).isFalse();
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.view.Views;
 import java.io.IOException;
@@ -22,14 +23,43 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
             throw refused(job, "only the history has it; submit it again");
         }
         boolean reopens = views.has(ClusterFeature.RERUNS);
-        if (!job.state().terminal() || !reopens) {
-            asking.ask(at -> new Command.RequeueJob(at, job.id(), by, reason));
-        } else if (!hasUpload(job.spec())) {
-            throw refused(job, "its upload is no longer kept; submit it again");
+        boolean ended = reopens && job.state().terminal();
+        boolean reopensTasks = reopens && job.tasks().isPresent();
+        boolean restarted = false;
+        if (!ended) {
+            try {
+                asking.ask(at -> new Command.RequeueJob(at, job.id(), by, reason));
+                restarted = true;
+            } catch (ProblemException refusal) {
+                // The job may have ended since it was read.
+                ended = reopens && refusal.problem().code() == ProblemCode.WRONG_STATE;
+                if (!ended && !(reopensTasks && changesNothing(refusal))) {
+                    throw refusal;
+                }
+            }
         }
-        if (reopens && (job.state().terminal() || job.tasks().isPresent())) {
+        if (ended && !hasUpload(job.spec())) {
+            throw refused(
+                    views.job(job.id()).orElse(job),
+                    "its upload is no longer kept; submit it again");
+        }
+        if (ended || reopensTasks) {
+            reopen(job, by, restarted);
+        }
+    }
+
+    private void reopen(JobImage job, String by, boolean restarted) {
+        try {
             asking.ask(at -> new Command.ReopenJob(at, job.id(), false, by, true));
+        } catch (ProblemException refusal) {
+            if (!restarted || !changesNothing(refusal)) {
+                throw refusal;
+            }
         }
+    }
+
+    private static boolean changesNothing(ProblemException refusal) {
+        return refusal.problem().code() == ProblemCode.NOTHING_TO_DO;
     }
 
     private boolean hasUpload(JobSpec job) {

@@ -1,0 +1,82 @@
+package io.stoker.server.api.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobImage;
+import io.stoker.model.Realm;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.TestServer;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class JobRequeuesTest {
+    private static final String ARRAY =
+            "{\"run\":\"x\",\"gpus\":1,\"retries\":0,\"array\":\"0-1\"}";
+
+    private final TestServer server = new TestServer();
+
+    @BeforeEach
+    void open() {
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        server.cluster.join("n1", Realm.REAL, 1);
+    }
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    private int post(long job, String action) {
+        return server.post("/api/v1/jobs/" + job + "/" + action, "").status();
+    }
+
+    private int runningAttempt(long job) {
+        return server.untilState(job, "RUNNING").at("/status/attempt").asInt();
+    }
+
+    private void fail(long job) {
+        server.cluster.exit(job, 0, 7);
+        server.untilState(job, "FAILED");
+    }
+
+    @Test
+    void reopensAJobThatEndsDuringTheRequest() {
+        long id = server.submit("{\"run\":\"x\",\"gpus\":1,\"retries\":0}");
+        server.untilState(id, "RUNNING");
+        JobImage read = server.cluster.controller().views().job(id).orElseThrow();
+        fail(id);
+
+        new JobRequeues(new Asking(server.cluster.controller()), Optional.empty())
+                .requeue(read, "ada", "");
+
+        assertThat(runningAttempt(id)).isEqualTo(2);
+    }
+
+    @Test
+    void restartsAnArrayWithoutFailedTasks() {
+        long array = server.submit(ARRAY);
+        server.untilState(array + 1, "RUNNING");
+        post(array + 2, "hold");
+
+        assertThat(post(array, "requeue")).isEqualTo(200);
+
+        assertThat(runningAttempt(array + 1)).isEqualTo(2);
+    }
+
+    @Test
+    void reopensTheFailedTasksOfAnArrayInWhichNoneRuns() {
+        long array = server.submit(ARRAY);
+        server.untilState(array + 1, "RUNNING");
+        server.post("/api/v1/nodes/n1/drain", "{\"reason\":\"repair\"}");
+        fail(array + 1);
+
+        assertThat(post(array, "requeue")).isEqualTo(200);
+
+        server.untilState(array + 1, "PENDING");
+        assertThat(post(array, "requeue")).as("all tasks wait").isEqualTo(409);
+    }
+}
