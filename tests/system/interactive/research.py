@@ -90,7 +90,7 @@ def setup_runs_once_for_each_user_and_content() -> None:
 def setup_is_taken_over_from_a_job_that_is_stopped() -> None:
     # Without `flock` in the image, and with a daemon that outlives the setup.
     setup = 'cd "$STOKER_SETUP_DIR"; touch "part-$STOKER_JOB_ID"; sleep 600 & echo begun; '
-    setup += 'until [ -e /tmp/go ]; do sleep 0.1; done'
+    setup += 'until [ -e /tmp/go ]; do sleep 0.1; done; rm /tmp/go'
     keys: dict[str, Any] = {"setup": setup, "run": 'ls "$STOKER_SETUP_DIR"; sleep 600', "image": "small"}
     first = submit(**keys)
     until("the setup hangs", lambda: "begun" in log(first))

@@ -48,6 +48,16 @@ _list_worker() (
         -o -exec stat -c '%n %i %s %a %y' {} + || echo "unknown $1"
 ) 2>/dev/null
 
+# Prints the files of the worker's temporary directory, which may be its /tmp too. Leaves out the agent's own files,
+# and what tools leave there: logs, locks, compilers' caches and files with random names.
+_list_temporary() (
+    cd "$STOKER_TMPDIR" || exit
+    find . -xdev \( -path ./.setup -o -path './.ranks*' -o -path './.api-token*' -o -path ./rank-states -o -path ./mps \
+        -o -name '*.log' -o -name '*.lock' -o -path './hsperfdata_*' -o -path './*-compile-cache*' \
+        -o -path './torchinductor_*' -o -name 'tmp.??????????' -o -name 'tmp????????' -o -name '.tmp??????' \
+        -o -path './pip-*-????????' \) -prune -o -print
+) 2>/dev/null
+
 # Prints the entries of a working directory outside the worker's. It may be too large to search.
 _list_shared() {
     case $(pwd -P)/ in "$(cd "$_worker" && pwd -P)"/*) return ;; esac
@@ -68,7 +78,7 @@ _links_to_worker() {
 }
 
 _run() {
-    _files=$(_list_worker before)
+    _files=$(_list_worker before; _list_temporary)
     { echo /; _list_shared; } >"$_entry/before"
     "${0%/*}/stoker-shell" -ec "$STOKER_SETUP_COMMAND" setup </dev/null >&2 || return
     {
@@ -77,7 +87,7 @@ _run() {
             if [ -e "$_name/pyvenv.cfg" ] || [ -e "$_name/conda-meta" ]; then printf '%s\n' "$_name"; fi
         done
     } >"$_entry/made"
-    if [ "$(_list_worker after)" != "$_files" ] || _links_to_worker ||
+    if [ "$(_list_worker after; _list_temporary)" != "$_files" ] || _links_to_worker ||
         { [ -n "$STOKER_SETUP_CONTAINED" ] && [ ! -s "$_entry/made" ] && _is_empty; }; then
         printf '%s\n' "$_worker" >"$_entry/only-for"
     elif [ -n "$STOKER_SETUP_CONTAINED" ]; then

@@ -225,4 +225,20 @@ class SetupCacheTest {
                 .endsWith("finished\n1\n")
                 .doesNotContain("waiting");
     }
+
+    @Test
+    void runsInEachWorkerWhereItLeavesAFileInItsTemporaryDirectory() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            Worker worker = worker("echo weights >$STOKER_TMPDIR/model; mkdir $STOKER_SETUP_DIR/a");
+            assertThat(run(worker, data, "cat $STOKER_TMPDIR/model")).endsWith("\nweights\n");
+        }
+    }
+
+    @Test
+    void leftoversInItsTemporaryDirectoryKeepTheCache() throws Exception {
+        String setup =
+                "cd $STOKER_TMPDIR; mktemp -p .; touch uv-1.lock a.tar; rm a.tar; mkdir -p hsperfdata_ada node-compile-cache/a $STOKER_SETUP_DIR/a";
+        assertThat(run(worker(setup), data, "true")).contains("running once");
+        assertThat(run(worker(setup), data, "true")).contains("skipped");
+    }
 }
