@@ -24,11 +24,19 @@ echo() {
 _start=$_start'
 trap : HUP TERM USR1 USR2 ALRM XCPU EXIT; trap - EXIT HUP TERM USR1 USR2 ALRM XCPU'
 # A missing file after `.` ends sh. A job must not continue without its Python environment either.
+# Bash keeps only a command's last word, so where more follows the file's name, that name is expanded again: unless
+# that would run a command, or use a variable that a file which exists may have changed.
 case $_text in *'. '* | *activate*)
     _start=$_start'
 _stoker_failed() {
-  [[ $1 = */* && ! -e $1 && ! -e ${OLDPWD-}/$1 && ( $2 != *" "*" "* || $1 = */activate ) ]] || return 0
-  [[ $2 != ". "* && "$2 $1" != "source "*/activate ]] || exit 2
+  [[ $2 = ". "* || $2 = "source "* ]] || return 0
+  local _file=$1 _word="^(\"[^\"]*\"|'\''[^'\'']*'\''|[^ \"'\''])+"
+  if [[ $2 = *" "*" "* && $1 != */activate ]]; then
+    _file=$([[ ${2#* } =~ $_word && ${BASH_REMATCH/\$HOME\//} != *[\$\(\`\\]* ]] &&
+      eval "set -- $BASH_REMATCH" && printf %s "$1") || return 0
+  fi
+  [[ $_file = */* && ! -e $_file && ! -e ${OLDPWD-}/$_file ]] || return 0
+  [[ $2 != ". "* && $_file != */activate ]] || exit 2
 }
 trap "{ _stoker_failed \"\$_\" \"\$BASH_COMMAND\"; } 2>/dev/null" ERR'
     ;;

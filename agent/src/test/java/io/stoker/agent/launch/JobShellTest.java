@@ -43,6 +43,12 @@ class JobShellTest {
                 "GROUPS=4; UID=$(id -u); echo $GROUPS $UID",
                 ". ./env.sh a/b; . ./env.sh; echo $? $WHICH",
                 ". ./missing; echo continued",
+                ". ./missing arg; echo continued",
+                ". ./missing 2>/dev/null; echo continued",
+                ". \"$HOME/a b\"/'c d' ./env.sh; echo continued",
+                ". ./env.sh x; . ~/missing/env.sh x; echo continued",
+                "WHICH=.; . $WHICH/env.sh x; echo $WHICH",
+                "exec 3>&1; f() { . \"$(echo once >&3; pwd)/env.sh\" x; }; f; echo $WHICH",
                 "#!/bin/sh\necho {1,2}"
             })
     void givesTheResultOfSh(String text) throws Exception {
@@ -63,6 +69,7 @@ class JobShellTest {
     @Test
     void endsWhenItsPythonEnvironmentIsMissing() throws Exception {
         assertThat(inJob("source .venv/bin/activate\necho continued")).isEqualTo("failed");
+        assertThat(inJob("source conda/bin/activate torch; echo continued")).isEqualTo("failed");
     }
 
     @Test
