@@ -14,6 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// One `srun` from its command line until its step starts. Its workers are written down, so that an
 /// agent after this one finds the same.
@@ -30,7 +33,7 @@ final class Srun {
     private final StepSize size;
     private final long namedCores;
     private final List<Integer> others;
-    private final List<Integer> required;
+    private final List<List<Integer>> required;
     private final long askedAt;
     private final long maxWaitMillis;
     private SrunRequest request;
@@ -66,15 +69,40 @@ final class Srun {
         this.size = asked.within(StepSize.ofWorker(job));
         this.namedCores = StepSize.namesCores(line, request) ? size.cores() : 0;
         this.others = request.alternatives(line, hosts);
-        Set<Integer> open = Set.copyOf(others);
-        this.required =
-                request.tasks().keySet().stream().filter(one -> !open.contains(one)).toList();
+        this.required = namedWorkers();
         this.maxWaitMillis = maxWaitMillis();
         if (!isResumed() && isOversized(asked, perNode)) {
             ask.show(
                     "",
                     "srun: warning: the step asks for more cores or memory than its job has on a node, and gets what is there\n");
         }
+    }
+
+    /// {@return for each node that the step names, the job's workers on it}
+    private List<List<Integer>> namedWorkers() {
+        Set<Integer> open = Set.copyOf(others);
+        List<String> nodes = new ArrayList<>(hosts);
+        // The first worker may be listed by its address.
+        nodes.set(0, job.getOrDefault("STOKER_NODE", hosts.getFirst()));
+        Map<String, List<Integer>> byNode =
+                IntStream.range(0, hosts.size()).boxed().collect(Collectors.groupingBy(nodes::get));
+        // Tasks follow the order of the workers, so another worker could change their nodes.
+        boolean fixed =
+                TaskOrder.isArbitrary(
+                        line.text("distribution")
+                                .orElse(ask.environment().getOrDefault("SLURM_DISTRIBUTION", "")));
+        return request.tasks().keySet().stream()
+                .filter(one -> !open.contains(one))
+                .map(one ->
+                        fixed
+                                ? List.of(one)
+                                : Stream.concat(
+                                                Stream.of(one),
+                                                byNode
+                                                        .getOrDefault(nodes.get(one), List.of())
+                                                        .stream())
+                                        .toList())
+                .toList();
     }
 
     private boolean isOversized(StepSize asked, int tasksPerNode) {

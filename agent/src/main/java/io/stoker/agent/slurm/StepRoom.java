@@ -1,11 +1,12 @@
 package io.stoker.agent.slurm;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// What the steps of one script hold on each of its workers, and where a further one fits.
 final class StepRoom {
@@ -21,21 +22,25 @@ final class StepRoom {
     /// {@return workers with room, ascending; empty when too few have it} Those with the fewest
     /// steps come first.
     ///
-    /// @param required the step must have these
+    /// @param required the step must have one worker of each list, and takes the first with room
     /// @param others where its further workers may be
     Optional<List<Integer>> find(
-            StepSize size, int count, List<Integer> required, List<Integer> others) {
-        if (!required.stream().allMatch(worker -> fits(size, worker))) {
-            return Optional.empty();
+            StepSize size, int count, List<List<Integer>> required, List<Integer> others) {
+        Set<Integer> chosen = new TreeSet<>();
+        Predicate<Integer> usable = worker -> fits(size, worker) && !chosen.contains(worker);
+        for (List<Integer> choices : required) {
+            Optional<Integer> worker = choices.stream().filter(usable).findFirst();
+            if (worker.isEmpty()) {
+                return Optional.empty();
+            }
+            chosen.add(worker.get());
         }
-        List<Integer> chosen = new ArrayList<>(required);
         others.stream()
-                .filter(worker -> fits(size, worker))
+                .filter(usable)
                 .sorted(Comparator.comparingInt(worker -> steps[worker]))
                 .limit(count - required.size())
                 .forEach(chosen::add);
-        chosen.sort(null);
-        return Optional.of(chosen).filter(all -> all.size() == count);
+        return Optional.of(List.copyOf(chosen)).filter(all -> all.size() == count);
     }
 
     private boolean fits(StepSize size, int worker) {

@@ -33,7 +33,17 @@ class StepRoomTest {
         var whole = new StepSize(4, 8, 0);
         room.hold(whole, Set.of(0), 1);
 
-        assertThat(room.find(whole, 1, List.of(0), List.of(1))).isEmpty();
+        assertThat(room.find(whole, 1, List.of(List.of(0)), List.of(1))).isEmpty();
         assertThat(room.find(whole, 2, List.of(), ALL)).isEmpty();
+    }
+
+    @Test
+    void aStepTakesAnyWorkerOfTheNodeThatItNamesButNoneTwice() {
+        var whole = new StepSize(4, 8, 0);
+        assertThat(room.find(whole, 2, List.of(ALL, ALL), List.of())).contains(ALL);
+        room.hold(whole, Set.of(0), 1);
+
+        assertThat(room.find(whole, 1, List.of(ALL), List.of())).contains(List.of(1));
+        assertThat(room.find(whole, 2, List.of(ALL), List.of(1))).isEmpty();
     }
 }

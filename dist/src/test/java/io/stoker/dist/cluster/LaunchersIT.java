@@ -319,4 +319,35 @@ class LaunchersIT {
         assertThat(shell().run("logs", next.substring(9), "-f").out())
                 .isEqualTo("it's on with 2 tasks in second part\n");
     }
+
+    @Test
+    void theExampleForSlurmRuns() {
+        String script = Path.of("../examples/for-slurm.sh").toAbsolutePath().toString();
+
+        Shell.Ran ran = shell().run("submit", script, "--follow", "--", "my data");
+
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(ran.out()).contains("script my data on 2 nodes", "task 0 of 2", "task 1 of 2");
+    }
+
+    @Test
+    void stepsThatNameANodeUseEachOfItsWorkers() throws Exception {
+        Files.writeString(
+                folder.resolve("shared.sh"),
+                """
+                #!/bin/bash
+                #SBATCH --nodes=2 --gpus-per-node=1 --nodelist=n1
+                on() { srun -N1 -n1 --gpus=1 --immediate=1 -w "$STOKER_NODE" "$@"; }
+                for step in first second; do
+                  on sh -c "echo GPU \\$CUDA_VISIBLE_DEVICES >$step; sleep 600" &
+                  until [ -s $step ]; do kill -0 $! || exit; sleep 0.05; done
+                done
+                cat first second
+                on true || echo "no room for a third"
+                """);
+
+        Shell.Ran ran = shell().run("submit", "shared.sh", "--follow");
+
+        assertThat(ran.out()).as(ran.err()).contains("GPU 0", "GPU 1", "no room for a third");
+    }
 }
