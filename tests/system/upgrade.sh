@@ -88,6 +88,7 @@ upgrade_from() {
   expect lostAfter=0s cli policy -o name
   expect privateShm=false cli policy -o name
   expect userShare=off cli policy -o name
+  expect probation=off cli policy -o name
   cluster_works
   for name in n1 n2; do
     section "the new agent on $name"

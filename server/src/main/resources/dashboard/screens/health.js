@@ -12,7 +12,7 @@ const MAX_RACKS = 1000;
  * @typedef {{state: string, nodes: number, healthy: number, degraded: number, atRisk: number, failed: number, expectedFailures: ?number}} Summary
  * @typedef {{block: string, rack: string, summary: Summary, maxNodeRisk: ?number, unhealthyNodes: string[]}} Rack
  * @typedef {{kind: string, gpu: ?number, openedAt?: string, message?: string, evidence?: string}} Evidence
- * @typedef {{name: string, rack: string, state: string, risk: ?number, basis: string, repeatOffender: boolean, incidents: number,
+ * @typedef {{name: string, rack: string, state: string, risk: ?number, basis: string, repeatOffender: boolean, probationUntil?: string, incidents: number,
  *   openFaults: Evidence[], history: Evidence[], findings: Evidence[], gpus: {index: number, state: string}[]}} Node
  * @typedef {{mode: string, summary: Summary, nodes: Node[],
  *   predictor: {hits: number, falseAlarms: number, failures: number, precision: ?number, recall: ?number}}} Health
@@ -88,7 +88,8 @@ class HealthScreen extends Part {
   /** @param {Node[]} nodes */
   nodeTable(nodes) {
     return html`<div class="table-wrap capped" tabindex="0"><table><thead><tr><th>Node</th><th>Rack</th><th>State</th><th class="num">Risk in 48 h</th><th>Based on</th><th class="num">Incidents</th></tr></thead>
-      <tbody>${nodes.map((node) => html`<tr data-node=${node.name}><td>${nodeLink(node.name)}${node.repeatOffender ? html`<span class="badge why">repeat offender</span>` : nothing}</td>
+      <tbody>${nodes.map((node) => html`<tr data-node=${node.name}><td>${nodeLink(node.name)}${node.repeatOffender ? html`<span class="badge why">repeat offender</span>` : nothing}
+        ${node.probationUntil ? html`<span class="badge why">on probation</span>` : nothing}</td>
         <td class="mono">${node.rack}</td><td>${stateMark(node.state)}</td><td class="num">${chance(node.risk)}</td><td>${node.basis}</td><td class="num">${count(node.incidents)}</td></tr>`)}</tbody></table></div>`;
   }
 

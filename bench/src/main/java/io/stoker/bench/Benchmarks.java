@@ -3,6 +3,7 @@ package io.stoker.bench;
 import io.stoker.bench.gateway.GatewayBenchmark;
 import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.health.IntervalsBenchmark;
+import io.stoker.bench.health.PbqpBenchmark;
 import io.stoker.bench.health.PredictBenchmark;
 import io.stoker.bench.health.WarningsBenchmark;
 import io.stoker.bench.history.HistoryBenchmark;
@@ -87,6 +88,7 @@ final class Benchmarks {
                     new PredictBenchmark(),
                     new WarningsBenchmark(),
                     new IntervalsBenchmark(),
+                    new PbqpBenchmark(),
                     new JmhBenchmark());
 
     private Benchmarks() {}

@@ -322,6 +322,17 @@ class BenchmarksTest {
     }
 
     @Test
+    void reassignmentAfterARacksFailureIsNeverWorseThanGreedy() throws Exception {
+        var rows = small("pbqp", "failures=40").rows();
+
+        assertThat(rows)
+                .allMatch(row ->
+                        (int) row.get("interrupting") > 0
+                                && (double) row.get("totalGainPercent") >= 0)
+                .anyMatch(row -> (long) row.get("improved") > 0);
+    }
+
+    @Test
     void smallGangLosesLessWithTheAdvisedIntervalThanWithAFixedOne() throws Exception {
         Map<String, Object> mean = small("intervals", "workers=16", "seeds=2").rows().getLast();
 

@@ -91,12 +91,12 @@ class FailureRiskTest {
     void aFaultRaisesTheRiskOfItsNodeAndGpuAndThenDecays() {
         fails(3);
 
-        assertThat(risk(3).risk()).isCloseTo(0.104, within(0.001));
-        assertThat(risk(3).ofGpu(2, 8)).isGreaterThan(0.09);
+        assertThat(risk(3).risk()).isCloseTo(1 - Math.exp(-0.0054 - 0.02), within(1e-6));
+        assertThat(risk(3).ofGpu(2, 8)).isGreaterThan(0.02);
         assertThat(risk(3).ofGpu(0, 8)).isLessThan(0.001);
         assertThat(risk(4).atRisk()).isFalse();
-        t.pass(3 * DAY);
-        assertThat(risk(3).risk()).isBetween(0.02, 0.04);
+        t.pass(14 * DAY);
+        assertThat(risk(3).risk()).isCloseTo(1 - Math.exp(-0.0054 - 0.01), within(1e-4));
     }
 
     @Test
@@ -146,7 +146,7 @@ class FailureRiskTest {
     }
 
     @Test
-    void warningsAreScoredAndAFindingThatNeverComesTrueLosesItsWeight() {
+    void warningsAndForecastsAreScored() {
         reports(0, Finding.Kind.NVLINK);
         t.pass(HOUR);
         fails(0);
@@ -158,13 +158,77 @@ class FailureRiskTest {
 
         t.pass(8 * DAY);
 
-        assertThat(risk(1).atRisk()).isFalse();
         assertThat(t.brain.health().score().falseAlarms()).isGreaterThanOrEqualTo(9);
         assertThat(t.brain.health().outcomes())
                 .anyMatch(one ->
                         "persistent-anomaly".equals(one.basis())
                                 && one.forecasts() > 100
                                 && one.failures() == 0);
+    }
+
+    private void policy(PolicySpec policy) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        t.ask(new Command.SetPolicy(t.now, policy, "ada"));
+    }
+
+    @Test
+    void inANewClusterOnlyLargeGangsTakeRepairedNodesLast() {
+        policy(PolicySpec.NEW_CLUSTER);
+        fails(0);
+        fails(1);
+
+        assertThat(nodesOf(t.submit(gang(1)))).containsExactly(0);
+        assertThat(nodesOf(t.submit(gang(8)))).hasSize(8).doesNotContain(1);
+    }
+
+    @Test
+    void probationKeepsNoGangWaiting() {
+        policy(PolicySpec.NEW_CLUSTER);
+        fails(0);
+        fails(1);
+
+        assertThat(nodesOf(t.submit(gang(10)))).hasSize(10).endsWith(0, 1);
+    }
+
+    @Test
+    void probationEndsTwoDaysAfterTheRepairAlsoUnderTheNextLeader() {
+        policy(PolicySpec.NEW_CLUSTER);
+        var fault =
+                (Outcome.Done)
+                        t.ask(
+                                new Command.ReportFault(
+                                        t.now,
+                                        0,
+                                        new FaultReport(FaultKind.GPU_ERROR, 2, false, "Xid 79")));
+        t.pass(3 * DAY);
+        assertThat(risk(0).probationUntilAt()).isZero();
+        t.ask(new Command.ClearFault(t.now, fault.subject(), "ada"));
+        long untilAt = t.now + 2 * DAY;
+        t.pass(HOUR / 3);
+
+        t = new Theatre(StateRestorer.restore(t.state().image()), t.now);
+
+        assertThat(t.state().free().risky()).containsExactly(0);
+        t.pass(untilAt - t.now - 1);
+        assertThat(risk(0).probationUntilAt()).isEqualTo(untilAt);
+        t.pass(1);
+        assertThat(risk(0).probationUntilAt()).isZero();
+        assertThat(nodesOf(t.submit(gang(8)))).contains(0);
+    }
+
+    @Test
+    void anUpgradedClusterHasNoProbationUntilItIsSwitchedOn() {
+        policy(PolicySpec.DEFAULT);
+        fails(0);
+        assertThat(t.state().free().risky()).isEmpty();
+
+        for (PolicySpec without :
+                List.of(PolicySpec.DEFAULT, PolicySpec.NEW_CLUSTER.withHealth("off"))) {
+            policy(PolicySpec.DEFAULT.withProbation(true));
+            assertThat(t.state().free().risky()).containsExactly(0);
+            policy(without);
+            assertThat(t.state().free().risky()).isEmpty();
+        }
     }
 
     @Test

@@ -144,6 +144,7 @@ public enum ClusterFeature {
     FRAMEWORK_CHECKPOINTS(16),
     IDLE_GPUS(16, "rules for idle GPUs"),
     MEASURED_USE(16),
+    PROBATION(16, "probations of repaired nodes"),
     QUEUE_POWER_LIMITS(16),
     QUEUE_TIERS(16),
     REFUSED_STARTS(16),

@@ -58,14 +58,24 @@ public final class PolicySettings {
                         PolicySpecBuilder::usageHalfLifeMillis)
                 .max(MAX_MILLIS)
                 .experimentKey("usageHalfLife");
+        addSwitches(rows);
+        addForRealPrograms(rows);
+        return new SettingTable<>(PolicySpec.DEFAULT, rows);
+    }
+
+    private static void addSwitches(SettingTable.Rows<PolicySpec, PolicySpecBuilder> rows) {
         rows.text(
                         "userShare",
                         TEXT,
                         policy -> policy.userShare() ? "on" : "off",
-                        PolicySettings::setUserShare)
+                        (policy, value) -> policy.userShare(isOn("userShare", value)))
                 .feature(ClusterFeature.USER_SHARES);
-        addForRealPrograms(rows);
-        return new SettingTable<>(PolicySpec.DEFAULT, rows);
+        rows.text(
+                        "probation",
+                        TEXT,
+                        policy -> policy.probation() ? "on" : "off",
+                        (policy, value) -> policy.probation(isOn("probation", value)))
+                .feature(ClusterFeature.PROBATION);
     }
 
     private static void addForRealPrograms(SettingTable.Rows<PolicySpec, PolicySpecBuilder> rows) {
@@ -83,14 +93,13 @@ public final class PolicySettings {
                 .experimentKey("");
     }
 
-    private static void setUserShare(PolicySpecBuilder policy, String value) {
-        policy.userShare(
-                switch (value) {
-                    case "on", "true" -> true;
-                    case "off", "false" -> false;
-                    default ->
-                            throw new IllegalArgumentException(
-                                    "userShare: expected on or off, found " + value);
-                });
+    private static boolean isOn(String key, String value) {
+        return switch (value) {
+            case "on", "true" -> true;
+            case "off", "false" -> false;
+            default ->
+                    throw new IllegalArgumentException(
+                            key + ": expected on or off, found " + value);
+        };
     }
 }

@@ -33,6 +33,8 @@ import java.util.List;
 /// @param privateShm whether a job has its own `/dev/shm` on each node
 /// @param userShare whether, among jobs of one priority, those of the user with the least present
 ///   and recent use go first; under the orders `priority`, `fair` and `multifactor`
+/// @param probation whether large gangs take a node last for two days after its repair; it needs
+///   the fault history, which `health=off` does not keep
 @RecordBuilder
 public record PolicySpec(
         String order,
@@ -51,7 +53,8 @@ public record PolicySpec(
         String weights,
         long lostAfterMillis,
         boolean privateShm,
-        boolean userShare) {
+        boolean userShare,
+        boolean probation) {
     /// The variable by which a job overrides [#privateShm()], and by which its nodes learn it.
     public static final String PRIVATE_SHM_VARIABLE = "STOKER_PRIVATE_SHM";
 
@@ -89,7 +92,8 @@ public record PolicySpec(
                     DEFAULT_HALF_LIFE_MILLIS);
 
     /// How a new cluster schedules. [#DEFAULT] stays what old journals and experiments assume.
-    public static final PolicySpec NEW_CLUSTER = DEFAULT.withBackfill("easy").withUserShare(true);
+    public static final PolicySpec NEW_CLUSTER =
+            DEFAULT.withBackfill("easy").withUserShare(true).withProbation(true);
 
     /// First come, first served, best fit, anybody may pass, for good.
     public static final PolicySpec PLAIN =
@@ -148,6 +152,7 @@ public record PolicySpec(
                 backfillDepth,
                 weights,
                 0,
+                false,
                 false,
                 false);
     }
@@ -303,6 +308,10 @@ public record PolicySpec(
 
     public PolicySpec withUserShare(boolean value) {
         return PolicySpecBuilder.builder(this).userShare(value).build();
+    }
+
+    public PolicySpec withProbation(boolean value) {
+        return PolicySpecBuilder.builder(this).probation(value).build();
     }
 
     public PolicySpec withPrivateShm(boolean value) {

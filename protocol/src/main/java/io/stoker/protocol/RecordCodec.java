@@ -250,6 +250,7 @@ final class RecordCodec {
                 record.getWeights(),
                 record.getLostAfterMillis(),
                 record.getPrivateShm(),
+                false,
                 false);
     }
 

@@ -174,6 +174,7 @@ abstract class RandomCluster extends RandomJobs {
                 text(0, 99),
                 draws.below(1_000_000),
                 draws.below(2) == 0,
+                draws.happens(0.5),
                 draws.happens(0.5));
     }
 

@@ -13,7 +13,8 @@ public record ClusterHealth(
         @Values({"off", "record", "act"}) String mode,
         HealthSummary summary,
         @Doc("a node with this risk or more is `at-risk`") double riskThreshold,
-        @Doc("up to 50 nodes that are not healthy or fail repeatedly, riskiest first")
+        @Doc(
+                        "up to 50 nodes that are not healthy, fail repeatedly or are on probation, riskiest first")
                 List<NodeHealth> nodes,
         @Doc("names of up to 50 nodes with three incidents in 28 days")
                 List<String> repeatOffenders,

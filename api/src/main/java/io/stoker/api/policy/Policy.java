@@ -33,7 +33,10 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                     @Nullable Boolean privateShm,
             @Doc("whether users of a queue share it by their present and recent use")
                     @Values({"off", "on"})
-                    @Nullable String userShare) {
+                    @Nullable String userShare,
+            @Doc("whether large gangs take a node last for two days after its repair")
+                    @Values({"off", "on"})
+                    @Nullable String probation) {
 
         /// The policies of a controller before 0.4.0.
         public Spec(
@@ -68,6 +71,7 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                     weights,
                     null,
                     null,
+                    null,
                     null);
         }
     }
@@ -80,7 +84,8 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             List<String> defragment,
             List<String> health,
             List<String> recovery,
-            @Nullable List<String> userShare) {
+            @Nullable List<String> userShare,
+            @Nullable List<String> probation) {
 
         /// The constructor of release 0.3.0.
         public Choices(
@@ -91,7 +96,7 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                 List<String> defragment,
                 List<String> health,
                 List<String> recovery) {
-            this(order, place, backfill, preemption, defragment, health, recovery, null);
+            this(order, place, backfill, preemption, defragment, health, recovery, null, null);
         }
     }
 }

@@ -34,7 +34,10 @@ public record PolicyChange(
                 @Nullable Boolean privateShm,
         @Doc("whether users of a queue share it by their present and recent use")
                 @Values({"off", "on"})
-                @Nullable String userShare) {
+                @Nullable String userShare,
+        @Doc("whether large gangs take a node last for two days after its repair")
+                @Values({"off", "on"})
+                @Nullable String probation) {
 
     /// The constructor of release 0.3.0.
     public PolicyChange(
@@ -69,6 +72,7 @@ public record PolicyChange(
                 backfillDepth,
                 weights,
                 spec,
+                null,
                 null,
                 null,
                 null);

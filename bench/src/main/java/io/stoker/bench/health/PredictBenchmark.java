@@ -4,6 +4,7 @@ import io.stoker.bench.harness.BenchResult;
 import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.rig.LiveCluster;
+import io.stoker.control.health.Probation;
 import io.stoker.control.health.RiskModel;
 import io.stoker.model.FaultKind;
 import io.stoker.model.health.NodeFaults;
@@ -22,16 +23,16 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The risk model on StepFun's fault trace, on the days after those that it was fitted to. Each day
-/// it ranks the servers that are in service; a fault count with a half-life of 14 days is the
-/// baseline.
+/// The risk model and probation on StepFun's fault trace. Each day it ranks the servers that are in
+/// service. The baseline counts every fault, while the model counts the last 16 incidents.
 public final class PredictBenchmark implements Benchmark {
     private static final long DAY_MILLIS = 86_400_000;
 
     /// One server on one day.
     ///
     /// @param tuned the decayed count that ranked best on the days before 200
-    private record Sample(double risk, double count, double tuned, long nextFaultMillis) {
+    private record Sample(
+            double risk, double count, double tuned, boolean onProbation, long nextFaultMillis) {
         int failsWithin(int days) {
             return nextFaultMillis <= days * DAY_MILLIS ? 1 : 0;
         }
@@ -91,6 +92,7 @@ public final class PredictBenchmark implements Benchmark {
                         "at risk",
                         all.stream().filter(one -> one.risk() >= RiskModel.AT_RISK).toList(),
                         all));
+        rows.add(row("on probation", all.stream().filter(Sample::onProbation).toList(), all));
         rows.add(row("all", all, all));
         double cpu = LiveCluster.ownCpuSeconds() - before;
         return result(parameters, all.size() / cpu, (System.nanoTime() - start) / 1e9, cpu, rows);
@@ -137,6 +139,7 @@ public final class PredictBenchmark implements Benchmark {
                         RiskModel.chance(RiskModel.expected(now, history.recent(), List.of())),
                         count,
                         tuned,
+                        Probation.untilAt(now, history) != 0,
                         next));
     }
 

@@ -27,7 +27,9 @@ public enum UnseenWorkload {
     PHILLY3(8, "trace: muri-trace3, jitter: 10m"),
     PHILLY4(8, "trace: muri-trace4, jitter: 10m"),
     ITP2(16, "trace: itp-cluster02, jitter: 10m"),
-    ITP3(24, "trace: itp-cluster03, jitter: 10m");
+    ITP3(24, "trace: itp-cluster03, jitter: 10m"),
+    /// A [Lonestar6Log].
+    LONESTAR6(76, "");
 
     private static final int JOBS_PER_NODE = 60;
 
@@ -40,7 +42,7 @@ public enum UnseenWorkload {
     }
 
     Experiment experiment(PolicySpec policy, long seed) {
-        if (keys.isEmpty()) {
+        if (keys.isEmpty() && this != LONESTAR6) {
             return new OverloadedTrace(
                             nodes, JOBS_PER_NODE * nodes, seed, this == HOST ? Mix.HOST : Mix.GPUS)
                     .experiment(policy);
@@ -48,13 +50,21 @@ public enum UnseenWorkload {
         Path here = Path.of("").toAbsolutePath();
         TraceFolder traces =
                 new TraceFolder(Optional.ofNullable(System.getenv(TraceFolder.VARIABLE)), here);
-        String text = "cluster: {nodes: %d, gpus: 8}\nworkload: {%s}".formatted(nodes, keys);
-        Experiment read = new Experiments(traces).parse(name(), text, name(), here, Map.of());
+        String text =
+                this == LONESTAR6
+                        ? "cluster: {nodes: %d, gpus: %d}".formatted(nodes, Lonestar6Log.NODE_GPUS)
+                        : "cluster: {nodes: %d, gpus: 8}\nworkload: {%s}".formatted(nodes, keys);
+        Experiment read =
+                new Experiments(traces)
+                        .withOptionalWorkload()
+                        .parse(name(), text, name(), here, Map.of());
         return new Experiment(
                 name(),
                 read.world().toBuilder().policy(policy).seed(seed).build(),
                 false,
-                read.workload(),
+                this == LONESTAR6
+                        ? Lonestar6Log.read(traces.file(Lonestar6Log.FILE), seed)
+                        : read.workload(),
                 0,
                 Optional.empty(),
                 List.of());

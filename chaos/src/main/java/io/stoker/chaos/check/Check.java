@@ -29,6 +29,7 @@ public interface Check {
                 new AdmissionCheck(),
                 new GuaranteeCheck(),
                 new ShareCheck(),
+                new ProbationCheck(),
                 new ProgressCheck(world),
                 new StarvationCheck(),
                 new PreemptionCheck(),

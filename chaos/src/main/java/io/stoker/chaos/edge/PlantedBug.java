@@ -450,6 +450,11 @@ public enum PlantedBug {
             "a drain that the limit refused is not retried",
             "deferred-drain-lost",
             givesNothing("control.repair.Repairs", "of", "retryDeferred")),
+    PROBATION_LOST(
+            8,
+            "a new leader does not know which nodes are on probation",
+            "probation-wrong",
+            skips("control.health.HealthLoop", "refresh", "setAvoided")),
     NOTIFICATION_LOST(
             65,
             "only the leader knows which notifications wait",

@@ -16,6 +16,7 @@ import io.stoker.model.Command;
 import io.stoker.model.CronRule;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.IssuerUser;
@@ -66,7 +67,7 @@ final class OperatorSteps {
 
     void run(Step step) {
         switch (step.word(0)) {
-            case "drain", "break", "foreign", "finding" ->
+            case "drain", "break", "foreign", "finding", "repair" ->
                     nodeId(step.word(1)).ifPresent(node -> onNode(step, node));
             case "resize" ->
                     scenario.world().nodes().stream()
@@ -183,6 +184,16 @@ final class OperatorSteps {
         return Optional.ofNullable(client.state().knownNode(name)).map(Node::id);
     }
 
+    /// Unlike an injected fault, this one enters the node's history.
+    private void repair(int node) {
+        var fault = new FaultReport(FaultKind.GPU_ERROR, 0, false, BY);
+        if (client.send(at -> new Command.ReportFault(at, node, fault))
+                instanceof Outcome.Done done) {
+            client.after(
+                    30, () -> client.send(at -> new Command.ClearFault(at, done.subject(), BY)));
+        }
+    }
+
     private void onNode(Step step, int node) {
         switch (step.word(0)) {
             case "drain" ->
@@ -190,6 +201,7 @@ final class OperatorSteps {
                             step.number(2),
                             at -> new Command.DrainNode(at, node, BY, BY),
                             at -> new Command.UndrainNode(at, node, BY));
+            case "repair" -> repair(node);
             case "finding" -> {
                 var finding = new Finding(0, "", Finding.Kind.MISSING_READINGS, BY);
                 cluster.tell(new Input.HealthReported(node, List.of(finding)));

@@ -418,6 +418,9 @@ public final class ScriptDraw {
         if (seed % 19 == 7) {
             steps.add(new Step(0, "short-cycles"));
         }
+        if (seed % 23 == 8 || seed % 23 == 13) {
+            probation();
+        }
         if (seed % 13 == 12) {
             reruns();
         }
@@ -430,5 +433,16 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 11) {
             steps.addAll(new UseDraw(draw).steps());
         }
+    }
+
+    private void probation() {
+        int at = 2 + draw.below(900);
+        steps.add(new Step(at, "set POLICY cluster 9000 probation=on health=record"));
+        steps.add(new Step(at + 1, "repair " + draw.fixedNode()));
+        steps.add(new Step(at + 60, "failover"));
+        steps.add(
+                new Step(
+                        at + 90,
+                        "submit after-repair workload: {executor: compute, duration_ms: 300000}; gpus: 1; workers: 8"));
     }
 }

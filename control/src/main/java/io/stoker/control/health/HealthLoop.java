@@ -16,10 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps each node's failure risk: at once when its evidence changes, and hourly as evidence ages.
-/// Fault history is replicated state; findings, calibration and scores begin anew with each leader.
+/// Fault history is replicated state; findings and scores begin anew with each leader.
 public final class HealthLoop implements Loop {
     private static final long REFRESH_MILLIS = 3_600_000;
     private static final long NEVER = Long.MAX_VALUE;
@@ -32,8 +33,13 @@ public final class HealthLoop implements Loop {
     private final Map<Integer, List<Finding>> findings = new TreeMap<>();
     private final Map<Integer, Long> foundAt = new TreeMap<>();
     private final TreeMap<Integer, NodeRisk> risks = new TreeMap<>();
-    private RiskCalibration calibration = new RiskCalibration();
+    private ForecastOutcomes forecasts = new ForecastOutcomes();
     private Warnings warnings = new Warnings();
+    private Probation probation = new Probation();
+
+    /// The nodes that `health=act` avoids.
+    private List<Integer> riskiest = List.of();
+
     private boolean recording;
     private long since;
     private long refreshAt = NEVER;
@@ -51,10 +57,10 @@ public final class HealthLoop implements Loop {
                     recording
                             ? new HealthStatus(
                                     since,
-                                    background(),
+                                    RiskModel.BACKGROUND_RISK,
                                     Collections.unmodifiableSortedMap(new TreeMap<>(risks)),
                                     warnings.score(),
-                                    calibration.outcomes())
+                                    forecasts.outcomes())
                             : HealthStatus.OFF;
         }
         return status;
@@ -74,7 +80,9 @@ public final class HealthLoop implements Loop {
 
     private void restart(long now, ClusterState state, Actions actions) {
         risks.clear();
-        calibration = new RiskCalibration();
+        probation = new Probation();
+        riskiest = List.of();
+        forecasts = new ForecastOutcomes();
         warnings = new Warnings();
         recording = state.policy().recordsHealth();
         acting = new RiskActions(moves);
@@ -138,14 +146,17 @@ public final class HealthLoop implements Loop {
         NodeFaults history = state.faultHistories().get(event.nodeId());
         if (history != null && history.recent().getLast().faultId() == event.faultId()) {
             warnings.failed(at, event.nodeId());
-            calibration.failed(at, event.nodeId());
+            forecasts.failed(at, event.nodeId());
             changed(at, event.nodeId(), state, actions);
         }
     }
 
     private void changed(long now, int nodeId, ClusterState state, Actions actions) {
         if (recording) {
-            assess(now, nodeId, state);
+            // Without delay, because a repair also starts a scheduling cycle.
+            if (assess(now, nodeId, state)) {
+                setAvoided(state, actions);
+            }
             actSoon(now, state, actions);
             if (refreshAt == NEVER && !risks.isEmpty()) {
                 refreshAt = now + REFRESH_MILLIS;
@@ -154,23 +165,42 @@ public final class HealthLoop implements Loop {
         }
     }
 
-    private void assess(long now, int nodeId, ClusterState state) {
+    /// {@return whether the node's probation changed}
+    private boolean assess(long now, int nodeId, ClusterState state) {
         NodeFaults history = state.faultHistories().getOrDefault(nodeId, NodeFaults.none(nodeId));
         List<Finding> found = findings.getOrDefault(nodeId, List.of());
         if (history.total() == 0 && found.isEmpty()) {
             if (risks.remove(nodeId) != null) {
                 status = null;
             }
-            return;
+            return probation.set(nodeId, 0);
         }
         String basis =
                 RiskModel.basis(now, history.recent(), found, foundAt.getOrDefault(nodeId, now));
-        double chance = calibration.risk(basis, RiskModel.expected(now, history.recent(), found));
-        var risk = new NodeRisk(now, chance, basis, history, found);
+        double chance = RiskModel.chance(RiskModel.expected(now, history.recent(), found));
+        long untilAt = state.policy().probation() ? Probation.untilAt(now, history) : 0;
+        var risk = new NodeRisk(now, chance, basis, history, found, untilAt);
         risks.put(nodeId, risk);
         status = null;
         if (risk.atRisk() && inService(state.node(nodeId), history)) {
             warnings.warn(now, nodeId);
+        }
+        return probation.set(nodeId, untilAt);
+    }
+
+    private void setAvoided(ClusterState state, Actions actions) {
+        state.free()
+                .setRisky(
+                        Stream.concat(riskiest.stream(), probation.newestFirst())
+                                .distinct()
+                                .limit(RiskActions.MAX_AVOIDED)
+                                .toList());
+        wakeForProbation(actions);
+    }
+
+    private void wakeForProbation(Actions actions) {
+        if (probation.nextEndAt() != NEVER) {
+            actions.wakeAt(probation.nextEndAt());
         }
     }
 
@@ -184,6 +214,10 @@ public final class HealthLoop implements Loop {
 
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
+        while (now >= probation.nextEndAt()) {
+            changed(now, probation.nextToEnd(), state, actions);
+        }
+        wakeForProbation(actions);
         if (now >= refreshAt) {
             refresh(now, state, actions);
         } else if (refreshAt != NEVER) {
@@ -208,27 +242,30 @@ public final class HealthLoop implements Loop {
     private void act(long now, ClusterState state, Actions actions) {
         if (avoidedStale) {
             avoidedStale = false;
-            state.free().setRisky(RiskActions.avoided(risks.values(), background(), state));
+            riskiest = RiskActions.avoided(risks.values(), state);
+            setAvoided(state, actions);
         }
-        acting.protect(now, risks, background(), state, actions);
+        acting.protect(now, risks, state, actions);
         actAt = state.free().risky().isEmpty() ? NEVER : now + ACT_EVERY_MILLIS;
     }
 
     private void refresh(long now, ClusterState state, Actions actions) {
         status = null;
         if (!state.policy().actsOnHealth()) {
-            state.free().setRisky(List.of());
+            riskiest = List.of();
             actAt = NEVER;
         }
         if (!recording) {
+            setAvoided(state, actions);
             return;
         }
         actSoon(now, state, actions);
         warnings.expire(now);
-        calibration.settle(now);
+        forecasts.settle(now);
         Set<Integer> known = new TreeSet<>(state.faultHistories().keySet());
         known.addAll(findings.keySet());
         known.forEach(nodeId -> assess(now, nodeId, state));
+        setAvoided(state, actions);
         if (refreshAt == NEVER && risks.isEmpty()) {
             return;
         }
@@ -240,25 +277,16 @@ public final class HealthLoop implements Loop {
     }
 
     private void sample(long now, ClusterState state) {
-        roundAt = now + RiskCalibration.ROUND_MILLIS;
-        calibration.begin(now, state.nextNodeId());
-        double background = background();
+        roundAt = now + ForecastOutcomes.ROUND_MILLIS;
+        forecasts.begin(now, state.nextNodeId());
+
         for (Node node : state.nodes()) {
             NodeRisk risk = risks.get(node.id());
             if (risk == null && node.state() == NodeState.UP) {
-                calibration.forecast(
-                        node.id(), NodeRisk.NO_EVIDENCE, RiskModel.BACKGROUND, background);
+                forecasts.forecast(node.id(), NodeRisk.NO_EVIDENCE, RiskModel.BACKGROUND_RISK);
             } else if (risk != null && inService(node, risk.history())) {
-                calibration.forecast(
-                        node.id(),
-                        risk.basis(),
-                        RiskModel.expected(now, risk.history().recent(), risk.findings()),
-                        risk.risk());
+                forecasts.forecast(node.id(), risk.basis(), risk.risk());
             }
         }
-    }
-
-    private double background() {
-        return calibration.risk(NodeRisk.NO_EVIDENCE, RiskModel.BACKGROUND);
     }
 }

@@ -48,7 +48,8 @@ public record HealthStatus(
                         background,
                         NodeRisk.NO_EVIDENCE,
                         NodeFaults.none(nodeId),
-                        List.of());
+                        List.of(),
+                        0);
     }
 
     /// {@return the same without who uses GPUs outside Stoker, which is for operators}
@@ -69,7 +70,8 @@ public record HealthStatus(
                         one.risk(),
                         one.basis(),
                         one.history(),
-                        one.findings().stream().map(hidden).toList()));
+                        one.findings().stream().map(hidden).toList(),
+                        one.probationUntilAt()));
         return new HealthStatus(since, background, shown, score, outcomes);
     }
 }

@@ -8,8 +8,14 @@ import java.util.List;
 ///
 /// @param risk the chance that it fails within 48 hours of `at`
 /// @param basis the strongest kind of evidence, such as `recent-fault` or `anomaly`
+/// @param probationUntilAt 0 unless it is on probation
 public record NodeRisk(
-        long at, double risk, String basis, NodeFaults history, List<Finding> findings) {
+        long at,
+        double risk,
+        String basis,
+        NodeFaults history,
+        List<Finding> findings,
+        long probationUntilAt) {
     /// The basis of a node without faults or findings.
     public static final String NO_EVIDENCE = "none";
 

@@ -42,7 +42,7 @@ final class RiskActions {
     private static final int AVOIDED_ONE_IN = 20;
 
     /// Bounds what a placement spends on hiding them.
-    private static final int MAX_AVOIDED = 1_024;
+    static final int MAX_AVOIDED = 1_024;
 
     private static final long ANSWER_MILLIS = 60_000;
     private static final long MOVE_COOLDOWN_MILLIS = RiskModel.DAY_MILLIS;
@@ -73,10 +73,9 @@ final class RiskActions {
     }
 
     /// {@return the riskiest nodes that are up and have at least twice the background risk}
-    static List<Integer> avoided(
-            Collection<NodeRisk> risks, double background, ClusterState state) {
+    static List<Integer> avoided(Collection<NodeRisk> risks, ClusterState state) {
         return risks.stream()
-                .filter(one -> one.risk() >= 2 * background)
+                .filter(one -> one.risk() >= 2 * RiskModel.BACKGROUND_RISK)
                 .filter(one ->
                         state.node(one.history().nodeId()) instanceof Node node
                                 && node.state() == NodeState.UP)
@@ -87,18 +86,14 @@ final class RiskActions {
     }
 
     /// Looks at the jobs on avoided nodes that are at risk; moves one of them at most.
-    void protect(
-            long now,
-            Map<Integer, NodeRisk> risks,
-            double background,
-            ClusterState state,
-            Actions actions) {
-        Map<Long, Exposure> exposed = exposed(now, risks, background, state, actions);
+    void protect(long now, Map<Integer, NodeRisk> risks, ClusterState state, Actions actions) {
+
+        Map<Long, Exposure> exposed = exposed(now, risks, state, actions);
         askedAt.keySet().retainAll(exposed.keySet());
         movedAt.values().removeIf(at -> now - at >= MOVE_COOLDOWN_MILLIS);
         boolean mayMove = state.pendingCount() == 0 && state.scheduling().claims().isEmpty();
         for (Exposure one : exposed.values()) {
-            long interval = interval(one, background);
+            long interval = interval(one);
             if (mayMove
                     && movable(one)
                     && gainMillis(now, one, interval, state) > 0
@@ -122,11 +117,8 @@ final class RiskActions {
     /// {@return the jobs at risk} A worker that can move alone is asked to, and its job is left
     /// out.
     private Map<Long, Exposure> exposed(
-            long now,
-            Map<Integer, NodeRisk> risks,
-            double background,
-            ClusterState state,
-            Actions actions) {
+            long now, Map<Integer, NodeRisk> risks, ClusterState state, Actions actions) {
+
         Map<Long, Exposure> exposed = new TreeMap<>();
         for (int nodeId : state.free().risky()) {
             NodeRisk risk = risks.get(nodeId);
@@ -148,7 +140,8 @@ final class RiskActions {
                     one.workers++;
                     if (one.nodes.add(nodeId)) {
                         one.excess +=
-                                StrictMath.log1p(-background) - StrictMath.log1p(-risk.risk());
+                                StrictMath.log1p(-RiskModel.BACKGROUND_RISK)
+                                        - StrictMath.log1p(-risk.risk());
                     }
                 }
             }
@@ -157,8 +150,8 @@ final class RiskActions {
     }
 
     /// {@return the best time between checkpoints at the job's present failure rate}
-    private static long interval(Exposure one, double background) {
-        double failures = one.excess + background * one.attempt.size();
+    private static long interval(Exposure one) {
+        double failures = one.excess + RiskModel.BACKGROUND_RISK * one.attempt.size();
         return CheckpointInterval.advise(
                 one.job.checkpoints().saveMillis(),
                 Math.max(1, Math.round(RiskModel.HORIZON_MILLIS / failures)));

@@ -7,12 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/// A node's expected number of failures in the next 48 hours, before [RiskCalibration] corrects it.
+/// A node's expected number of failures in the next 48 hours: a background, the count of its recent
+/// incidents, and its findings.
 ///
-/// The history's part is a self-exciting process: each incident adds two terms that decay from its
-/// repair. Their weights and the background are the maximum-likelihood fit to days 0 to 200 of
-/// StepFun's InfiniteHBD trace. The weights of findings are assumed: no public data links them to
-/// later failures.
+/// The background and the weight of an incident are of the size seen in StepFun's InfiniteHBD
+/// trace. The weights of findings are assumed: no public data links them to later failures.
 public final class RiskModel {
     static final long DAY_MILLIS = 86_400_000;
 
@@ -25,13 +24,17 @@ public final class RiskModel {
     static final double BACKGROUND = 0.0054;
 
     private static final double MAX_RISK = 0.999;
-    private static final double FAST_WEIGHT = 0.080;
-    private static final double SLOW_WEIGHT = 0.024;
-    private static final long SLOW_HALF_LIFE_MILLIS = 7 * DAY_MILLIS;
+
+    /// The risk of a node without evidence.
+    static final double BACKGROUND_RISK = chance(BACKGROUND);
+
+    private static final double INCIDENT_WEIGHT = 0.02;
+    private static final long HALF_LIFE_MILLIS = 14 * DAY_MILLIS;
+    private static final long RECENT_MILLIS = 7 * DAY_MILLIS;
     private static final int REPEAT_INCIDENTS = 3;
     private static final long REPEAT_MILLIS = 28 * DAY_MILLIS;
 
-    /// Findings that have lasted this long are calibrated apart from new ones.
+    /// Findings that have lasted this long are scored apart from new ones.
     static final long PERSISTENT_MILLIS = DAY_MILLIS;
 
     /// The start of the basis of such findings.
@@ -57,7 +60,7 @@ public final class RiskModel {
                 && now - history.get(count - REPEAT_INCIDENTS).at() <= REPEAT_MILLIS;
     }
 
-    /// {@return the strongest kind of evidence; forecasts are calibrated for each kind}
+    /// {@return the strongest kind of evidence; forecasts are scored for each kind}
     ///
     /// @param foundAt since when the node has had findings without a break
     static String basis(
@@ -75,18 +78,15 @@ public final class RiskModel {
         if (repeatOffender(now, history)) {
             return "repeated-faults";
         }
-        return age(now, history.getLast()) < SLOW_HALF_LIFE_MILLIS ? "recent-fault" : "older-fault";
+        return age(now, history.getLast()) < RECENT_MILLIS ? "recent-fault" : "older-fault";
     }
 
     static double ofHistory(long now, List<NodeFaults.Entry> history) {
-        double sum = 0;
+        double count = 0;
         for (NodeFaults.Entry one : history) {
-            double age = age(now, one);
-            sum +=
-                    FAST_WEIGHT * StrictMath.pow(0.5, age / DAY_MILLIS)
-                            + SLOW_WEIGHT * StrictMath.pow(0.5, age / SLOW_HALF_LIFE_MILLIS);
+            count += StrictMath.pow(0.5, (double) Math.max(0, now - one.at()) / HALF_LIFE_MILLIS);
         }
-        return sum;
+        return INCIDENT_WEIGHT * count;
     }
 
     /// Each kind counts once: one cause often shows on all GPUs of a node.

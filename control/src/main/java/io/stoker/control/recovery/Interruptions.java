@@ -15,8 +15,8 @@ import io.stoker.scheduler.recovery.Interrupted;
 import io.stoker.scheduler.recovery.Reassignment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -57,25 +57,31 @@ public final class Interruptions {
         };
     }
 
-    /// {@return a command for each job that still waits} The jobs are forgotten.
-    public List<RecoverJob> recover(long now, ClusterState state) {
+    /// {@return a choice for each job that still waits} The jobs are forgotten.
+    public List<Reassignment.Choice> choose(long now, ClusterState state) {
         var gangs = new ArrayList<Interrupted>();
-        var epochs = new TreeMap<Long, Long>();
+
         for (long id : jobs) {
             if (interrupted(state, id) instanceof Job job) {
                 gangs.add(describe(state, job));
-                epochs.put(id, job.attempts().getLast().epoch());
             }
         }
         jobs.clear();
-        return Reassignment.plan(state.scheduling(), state.policy(), gangs, now, steers(state))
-                .stream()
+        return Reassignment.plan(state.scheduling(), state.policy(), gangs, now, steers(state));
+    }
+
+    /// {@return the commands for what [#choose] finds}
+    public List<RecoverJob> recover(long now, ClusterState state) {
+        return choose(now, state).stream()
                 .filter(one -> state.policy().recovers() || !one.workers().isEmpty())
                 .map(one ->
                         new RecoverJob(
                                 now,
                                 one.jobId(),
-                                epochs.getOrDefault(one.jobId(), 0L),
+                                Objects.requireNonNull(state.jobs().get(one.jobId()))
+                                        .attempts()
+                                        .getLast()
+                                        .epoch(),
                                 one.recovery(),
                                 one.workers()))
                 .toList();

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the open replacements ahead of the queue, and ends those that take too long. The timeouts
@@ -273,18 +274,20 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
             if (backoffEndAt(attempt, one) > now) {
                 planAt = Math.min(planAt, backoffEndAt(attempt, one));
             } else if (!group.isEmpty()) {
-                List<Integer> avoided = avoided(attempt, one, state);
-                if (!planner.place(attempt, group, avoided, MoveCause.NONE, "")
-                        && !avoided.isEmpty()) {
-                    planner.place(attempt, group, List.of(), MoveCause.NONE, "");
+                for (List<Integer> avoided : avoided(attempt, one, state)) {
+                    if (planner.place(attempt, group, avoided, MoveCause.NONE, "")) {
+                        break;
+                    }
                 }
             }
         }
     }
 
-    /// {@return the nodes that a group uses only when no other has room}
-    private static List<Integer> avoided(Attempt attempt, Replacement first, ClusterState state) {
-        var nodes = new TreeSet<>(state.free().risky());
+    /// {@return the nodes to leave out in each try} A node where the group failed comes after a
+    /// risky one.
+    private static List<List<Integer>> avoided(
+            Attempt attempt, Replacement first, ClusterState state) {
+        var nodes = new TreeSet<Integer>();
         for (Replacement one : attempt.openInGroupOf(first.member())) {
             if (one.exit().cause() != Cause.RESIZED
                     && (one.failures() > 0 || WorkerLoss.avoidsNode(attempt.job(), one.exit()))) {
@@ -292,6 +295,8 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
             }
         }
         nodes.removeIf(node -> state.node(node) == null);
-        return List.copyOf(nodes);
+        List<Integer> failedOn = List.copyOf(nodes);
+        state.free().risky().stream().filter(node -> state.node(node) != null).forEach(nodes::add);
+        return Stream.of(List.copyOf(nodes), failedOn, List.<Integer>of()).distinct().toList();
     }
 }

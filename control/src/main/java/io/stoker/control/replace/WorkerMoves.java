@@ -117,7 +117,9 @@ public final class WorkerMoves {
                 && state.node(worker.allocation().nodeId()) instanceof Node node
                 && switch (why) {
                     case DRAINED -> node.outOfService();
-                    case AT_RISK -> state.free().risky().contains(node.id());
+                    case AT_RISK ->
+                            state.policy().actsOnHealth()
+                                    && state.free().risky().contains(node.id());
                     case STRAGGLER, NONE -> true;
                 };
     }
@@ -150,8 +152,13 @@ public final class WorkerMoves {
         var avoided = new TreeSet<>(state.free().risky());
         avoided.add(node.id());
         return planner.place(worker.attempt(), group, List.copyOf(avoided), why, reason)
-                || why == MoveCause.DRAINED
+                || (why == MoveCause.DRAINED || !state.policy().actsOnHealth())
                         && avoided.size() > 1
-                        && planner.place(worker.attempt(), group, List.of(), why, reason);
+                        && planner.place(
+                                worker.attempt(),
+                                group,
+                                why == MoveCause.DRAINED ? List.of() : List.of(node.id()),
+                                why,
+                                reason);
     }
 }

@@ -77,7 +77,7 @@ final class FirstPolicy {
     }
 
     private static PolicySpec configured(Settings settings) {
-        return PolicySpec.DEFAULT
+        return PolicySpec.NEW_CLUSTER
                 .withOrder(settings.text(Setting.POLICY_ORDER))
                 .withPlace(settings.text(Setting.POLICY_PLACE))
                 .withBackfill(settings.text(Setting.POLICY_BACKFILL))

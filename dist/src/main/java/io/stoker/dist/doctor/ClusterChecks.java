@@ -167,6 +167,11 @@ public final class ClusterChecks {
             findings.put(
                     "userShare=on", "userShare is off, so one user's jobs can block all others");
         }
+        if ("off".equals(policy.probation()) && !policy.health().equals("off")) {
+            findings.put(
+                    "probation=on",
+                    "probation is off, so large gangs do not avoid nodes that were just repaired");
+        }
         if (policy.backfill().equals("none")) {
             findings.put(
                     "backfill=" + Setting.POLICY_BACKFILL.builtIn(),

@@ -33,7 +33,13 @@ public final class Reassignment {
     private Reassignment() {}
 
     /// @param workers the place to claim; empty when the job waits or keeps its claim as it is
-    public record Choice(long jobId, Recovery recovery, List<Allocation> workers) {}
+    /// @param greedyLostGpuSeconds the expected loss if the greedy pass had decided alone
+    public record Choice(
+            long jobId,
+            Recovery recovery,
+            List<Allocation> workers,
+            double lostGpuSeconds,
+            double greedyLostGpuSeconds) {}
 
     private record Entry(Gang gang, List<Candidate> alone, double weight, double gain) {}
 
@@ -100,7 +106,12 @@ public final class Reassignment {
                 Contest.choose(allowed, entries.stream().mapToDouble(Entry::weight).toArray());
         for (int i = 0; i < chosen.length; i++) {
             Entry entry = entries.get(i);
-            choices.add(choice(entry.gang(), allowed.get(i).get(chosen[i]), entry.alone()));
+            choices.add(
+                    choice(
+                            entry.gang(),
+                            allowed.get(i).get(chosen[i]),
+                            entry.alone(),
+                            allowed.get(i).getFirst()));
         }
         return choices;
     }
@@ -171,6 +182,11 @@ public final class Reassignment {
     }
 
     private static Choice choice(Gang gang, Candidate chosen, List<Candidate> all) {
+        return choice(gang, chosen, all, chosen);
+    }
+
+    private static Choice choice(
+            Gang gang, Candidate chosen, List<Candidate> all, Candidate greedy) {
         var costs = new TreeMap<Strategy, Double>();
         all.forEach(one -> costs.merge(one.strategy(), one.lostGpuSeconds(), Math::min));
         costs.put(chosen.strategy(), chosen.lostGpuSeconds());
@@ -180,6 +196,8 @@ public final class Reassignment {
         return new Choice(
                 gang.from().job().jobId(),
                 new Recovery(chosen.strategy(), options),
-                chosen.workers());
+                chosen.workers(),
+                chosen.lostGpuSeconds(),
+                greedy.lostGpuSeconds());
     }
 }

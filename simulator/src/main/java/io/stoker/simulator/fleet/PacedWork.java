@@ -231,6 +231,11 @@ sealed class PacedWork extends SharedWork permits ReplacingWork {
         return elastic ? (double) running.size() / wantedWorkers : 1;
     }
 
+    /// {@return the time since it was settled in which it was halted or stalled}
+    long unsettledStopMillis(long now) {
+        return isDone() ? 0 : Math.max(0, (begun ? Math.min(now, stalledUntil) : now) - since);
+    }
+
     void settle(long now) {
         if (begun && !isDone()) {
             long from = Math.max(since, stalledUntil);

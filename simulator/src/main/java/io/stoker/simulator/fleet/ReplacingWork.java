@@ -38,6 +38,7 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
     private long checkpointsLostAtMillis = -1;
 
     private long requestedSaveMillis;
+    private long stoppedMillis;
 
     ReplacingWork(
             SimulatedWorker first,
@@ -266,6 +267,17 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
                 area(spentRestarting),
                 area(spentSaving),
                 area(spentSlowed));
+    }
+
+    @Override
+    void settle(long now) {
+        stoppedMillis = stoppedMillis(now);
+        super.settle(now);
+    }
+
+    @Override
+    public long stoppedMillis(long at) {
+        return stoppedMillis + (formed ? unsettledStopMillis(at) : 0);
     }
 
     private long area(double gangMillis) {

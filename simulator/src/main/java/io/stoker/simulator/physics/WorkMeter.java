@@ -20,4 +20,9 @@ public interface WorkMeter {
 
     /// {@return the attempt's totals if it ends at this time and for this cause}
     Reading read(long at, Cause cause);
+
+    /// {@return for how long the whole gang has stood still because a member failed or left}
+    default long stoppedMillis(long at) {
+        return 0;
+    }
 }

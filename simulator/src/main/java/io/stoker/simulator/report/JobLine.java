@@ -80,6 +80,9 @@ final class JobLine {
     /// Seconds from each such end until the whole gang ran again.
     List<Double> recoveries = List.of();
 
+    /// Time in which it stood still within its attempts: detection, stalls and joins.
+    long stoppedMillis;
+
     /// Whether its deadline was promised.
     boolean promised;
 
@@ -125,6 +128,24 @@ final class JobLine {
         this.waitingSince = eligibleAt;
         this.unplacedSince = eligibleAt;
         this.recordedWaitMillis = JobDetails.recordedWaitMillis(spec);
+    }
+
+    /// Counts the time in which the attempt that ends now had a failed node. A meter counts that
+    /// itself.
+    void countDetection(long at, Cause why, RunIndex index) {
+        if (runningSince == NEVER
+                || cost.meter().isPresent()
+                || held.isEmpty()
+                || why != Cause.NODE && why != Cause.NETWORK) {
+            return;
+        }
+        HeldGang gang = held.getLast();
+        long failedAt =
+                gang.workers.stream()
+                        .filter(worker -> !spare(worker.rank()) && !gang.hasLeft(worker.rank()))
+                        .mapToLong(worker -> index.node(worker.nodeId()).failedAt)
+                        .reduce(at, Math::min);
+        stoppedMillis += at - Math.max(failedAt, runningSince);
     }
 
     void attemptEnded(long at, Cause why) {
@@ -211,6 +232,7 @@ final class JobLine {
             WorkMeter.Reading reading = cost.meter().get().read(at, why);
             keptMillis += why == Cause.SUCCESS ? 0 : reading.savedMillis();
             usefulMillis += reading.savedMillis();
+            stoppedMillis += cost.meter().get().stoppedMillis(at);
             return ranAreaAt(at) - reading.usefulArea();
         }
         long ran = at - runningSince;
@@ -311,6 +333,10 @@ final class JobLine {
                 resized = Optional.of(new Resized(new BitSet(), new BitSet()));
             }
             return resized.get();
+        }
+
+        boolean hasLeft(int rank) {
+            return resized.isPresent() && resized.get().left().get(rank);
         }
 
         int size() {

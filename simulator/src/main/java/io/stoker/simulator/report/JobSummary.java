@@ -33,6 +33,7 @@ final class JobSummary {
     double sinceStartArea;
 
     double downArea;
+    double downOrStoppedArea;
 
     int promised;
     int promisesBroken;
@@ -119,6 +120,8 @@ final class JobSummary {
         }
         sinceStartArea += (double) line.gpuMilli * (until - line.firstStartedAt);
         downArea += line.gpuMilli * Math.min(down, until - line.firstStartedAt);
+        downOrStoppedArea +=
+                line.gpuMilli * Math.min(down + line.stoppedMillis, until - line.firstStartedAt);
     }
 
     private void time(JobLine line) {

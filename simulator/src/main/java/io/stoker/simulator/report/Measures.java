@@ -190,6 +190,14 @@ public final class Measures {
                 : OptionalDouble.of(1 - summary.downArea / summary.sinceStartArea);
     }
 
+    /// {@return like [#availabilityRatio], but the time until a failure is detected is down time
+    /// too, and so is the time in which a gang stands still to replace or move a worker}
+    public OptionalDouble uptimeRatio() {
+        return !tally.hasNodes() || summary.sinceStartArea == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(1 - summary.downOrStoppedArea / summary.sinceStartArea);
+    }
+
     public OptionalDouble meanRecoverySeconds() {
         return tally.jobs().stream()
                 .flatMap(line -> line.recoveries.stream())

@@ -24,6 +24,10 @@ final class NodeMirror {
     /// No mix of work has this number.
     static final int STALE = -1;
 
+    /// Since when the whole node has a fault, which the simulator reports before the lease runs
+    /// out.
+    long failedAt = Long.MAX_VALUE;
+
     NodeMirror(NodeSpec spec) {
         type = spec.gpus().stream().findFirst().map(GpuSpec::type).orElse("");
         freeMilli = new int[spec.gpus().size()];

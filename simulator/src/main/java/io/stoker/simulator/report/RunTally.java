@@ -43,6 +43,7 @@ public final class RunTally extends Totals implements Observer {
     private final Map<Long, Integer> arrays = new LinkedHashMap<>();
     private final List<JobLine> inOrder = new ArrayList<>();
 
+    private final Map<Long, NodeMirror> nodeByFault = new LinkedHashMap<>();
     private int pendingJobs;
     private int runningJobs;
 
@@ -142,6 +143,7 @@ public final class RunTally extends Totals implements Observer {
             case UseEvent.IdleWarningCleared e -> job(e.jobId()).warnedIdle = false;
             case Event.NodeJoined e -> joined(at, e.nodeId(), e.spec());
             case Event.NodeRemoved e -> left(at, byNumber.node(e.nodeId()));
+            case Event.FaultEvent e -> fault(at, e);
             case PoolEvent _ -> nodeTime.hasPools();
             case Event.NodeReturned e -> up(at, e.nodeId(), true);
             case Event.NodeLost e -> {
@@ -300,6 +302,7 @@ public final class RunTally extends Totals implements Observer {
                 line.id,
                 line.state);
         settle(at);
+        line.countDetection(at, e.cause(), byNumber);
         stopRunning(at, line, e.cause());
         line.attemptEnded(at, e.cause());
         preemptions += e.cause() == Cause.PREEMPTED ? 1 : 0;
@@ -411,6 +414,17 @@ public final class RunTally extends Totals implements Observer {
         nodes.remove(node);
         spread.left(node);
         nodeTime.left(node);
+    }
+
+    private void fault(long at, Event.FaultEvent event) {
+        if (event instanceof Event.FaultOpened e && e.fault().gpu() < 0) {
+            NodeMirror node = byNumber.node(e.nodeId());
+            node.failedAt = Math.min(node.failedAt, at);
+            nodeByFault.put(e.faultId(), node);
+        } else if (event instanceof Event.FaultClosed e
+                && nodeByFault.remove(e.faultId()) instanceof NodeMirror node) {
+            node.failedAt = Long.MAX_VALUE;
+        }
     }
 
     private void up(long at, int nodeId, boolean up) {

@@ -26,7 +26,7 @@ final class SetUp {
     private SetUp() {}
 
     static PolicySpec policy(World world) {
-        return world.policy().health().isEmpty()
+        return world.policy().health().isEmpty() && !world.policy().probation()
                 ? world.policy().withHealth("off")
                 : world.policy();
     }

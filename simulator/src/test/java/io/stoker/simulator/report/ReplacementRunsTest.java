@@ -154,6 +154,46 @@ class ReplacementRunsTest {
         assertThat(run.tally.areas().useful()).isEqualTo(32_000 * 1e6);
     }
 
+    /// A process starts in 10 s. A replacement then loads for 20 s. A restart takes 50 s, and
+    /// repeats 50 s of work. A silent node adds its lease of 8 s, less the time since its last
+    /// heartbeat.
+    @ParameterizedTest
+    @CsvSource({
+        "worker, GPU_ERROR, 0s, 30, 1000, 0",
+        "worker, GPU_ERROR, 3m, 180, 1000, 0",
+        "worker, NODE_DOWN, 0s, 38, 1000, 1",
+        "worker, NETWORK, 3m, 183, 1000, 1",
+        "gang, GPU_ERROR, 0s, 60, 1050, 0",
+        "gang, NODE_DOWN, 0s, 68, 1050, 1"
+    })
+    void uptimeCountsDetectionStallsAndJoins(
+            String scope,
+            FaultKind kind,
+            String stall,
+            double downSeconds,
+            double upSeconds,
+            int heartbeatSeconds) {
+        Run run = new Run("replacement.stall=" + stall);
+        if (scope.equals("worker")) {
+            run.submit(JOB, 1);
+        } else {
+            run.cluster.ask(new Command.SubmitJob(START, JOB, Optional.empty()));
+        }
+
+        Measures measures = run.until(260).fail(0, kind).finish();
+
+        assertThat(measures.uptimeRatio())
+                .hasValueCloseTo(
+                        upSeconds / (upSeconds + downSeconds),
+                        within(heartbeatSeconds / upSeconds + 1e-9));
+        if (scope.equals("worker")) {
+            assertThat(measures.availabilityRatio()).isEmpty();
+        } else {
+            assertThat(measures.availabilityRatio())
+                    .hasValueCloseTo(1 - 60 / (upSeconds + downSeconds), within(1e-4));
+        }
+    }
+
     @Test
     void withoutAStallTheLedgerAndTheReportAgree() {
         Run run = new Run().submit(JOB, 1).until(260).fail(2, FaultKind.GPU_ERROR);

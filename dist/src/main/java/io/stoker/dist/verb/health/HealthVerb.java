@@ -118,6 +118,13 @@ public final class HealthVerb extends NamedVerb {
                                 "state",
                                 gpu.index(),
                                 gpu.state() + " " + percent(gpu.risk())));
+        if (node.probationUntil() != null) {
+            line(
+                    session,
+                    "probation",
+                    null,
+                    "large gangs take it last until " + Cells.time(node.probationUntil()));
+        }
         node.openFaults()
                 .forEach(one ->
                         line(session, "open fault", one.gpu(), one.kind() + ": " + one.message()));

@@ -165,7 +165,10 @@ final class HealthShape {
                 RiskModel.AT_RISK,
                 riskiest(
                                 rows,
-                                row -> row.state() != State.HEALTHY || row.risk().repeatOffender(),
+                                row ->
+                                        row.state() != State.HEALTHY
+                                                || row.risk().repeatOffender()
+                                                || row.risk().probationUntilAt() != 0,
                                 MAX_LISTED)
                         .map(row -> node(row.node()))
                         .toList(),
@@ -274,7 +277,8 @@ final class HealthShape {
                 findings(row),
                 IntStream.range(0, gpus)
                         .mapToObj(gpu -> gpu(row, gpu, risk.ofGpu(gpu, gpus)))
-                        .toList());
+                        .toList(),
+                Json.time(risk.probationUntilAt()));
     }
 
     private NodeHealth.GpuHealth gpu(Row row, int index, double risk) {

@@ -75,6 +75,7 @@ public final class PolicyRoutes implements ResourceApi {
                         Policies.defragmentNames(),
                         PolicySpec.HEALTH_MODES,
                         PolicySpec.RECOVERY_MODES,
+                        List.of("off", "on"),
                         List.of("off", "on")));
     }
 

@@ -365,6 +365,7 @@ public final class Experiments {
         names.put("preemption", preemption(fields));
         names.put("defragment", defragment(fields));
         names.put("userShare", fields.truth("userShare").orElse(false).toString());
+        names.put("probation", fields.truth("probation").orElse(false).toString());
         names.put("health", health(fields));
         names.put("recovery", recovery(fields));
         names.put("weights", weights(fields, folder));
@@ -414,6 +415,10 @@ public final class Experiments {
     /// YAML reads a bare `off` as a truth value.
     private static String health(Section fields) {
         boolean off = fields.text("health").flatMap(Quantities::truth).equals(Optional.of(false));
+        if (off && fields.truth("probation").orElse(false)) {
+            throw fields.wrong(
+                    "health", "record or act, because probation needs the fault history");
+        }
         return off ? "" : fields.oneOf("health", PolicySpec.HEALTH_MODES).orElse("");
     }
 

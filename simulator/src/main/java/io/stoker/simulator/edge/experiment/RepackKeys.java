@@ -28,6 +28,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "preemption",
                     "defragment",
                     "health",
+                    "probation",
                     "recovery",
                     "retries",
                     "checkpoint",

@@ -130,6 +130,7 @@ public record Result(
         all.put("goodputRatio", measures.goodputRatio());
         all.put("usefulTimeRatio", measures.usefulTimeRatio());
         all.put("availabilityRatio", measures.availabilityRatio());
+        all.put("uptimeRatio", measures.uptimeRatio());
         all.put("makespanSeconds", measures.makespanSeconds());
         put(all, "jctSeconds", measures.jctSeconds());
         put(all, "waitSeconds", measures.waitSeconds());
