@@ -196,7 +196,9 @@ class SettingRowsTest {
             case HOSTS -> "g[1-4]";
             case SELECTOR -> "!nvme";
             case POLICY, TEXT ->
-                    row.key().equals("userShare") ? "on" : names.getOrDefault(row.key(), "other");
+                    row.key().matches("userShare|probation")
+                            ? "on"
+                            : names.getOrDefault(row.key(), "other");
         };
     }
 

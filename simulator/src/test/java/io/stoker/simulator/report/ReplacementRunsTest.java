@@ -156,7 +156,7 @@ class ReplacementRunsTest {
 
     /// A process starts in 10 s. A replacement then loads for 20 s. A restart takes 50 s, and
     /// repeats 50 s of work. A silent node adds its lease of 8 s, less the time since its last
-    /// heartbeat.
+    /// heartbeat. The stall begins when the node is suspected, after 3 s.
     @ParameterizedTest
     @CsvSource({
         "worker, GPU_ERROR, 0s, 30, 1000, 0",
