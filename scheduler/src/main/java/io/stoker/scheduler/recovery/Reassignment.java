@@ -102,6 +102,13 @@ public final class Reassignment {
         }
         claimed.releasePower();
         free.rollback(mark);
+        choices.addAll(contest(entries, allowed));
+        return choices;
+    }
+
+    /// @param allowed each gang's candidates, the greedy one first
+    private static List<Choice> contest(List<Entry> entries, List<List<Candidate>> allowed) {
+        var choices = new ArrayList<Choice>();
         int[] chosen =
                 Contest.choose(allowed, entries.stream().mapToDouble(Entry::weight).toArray());
         for (int i = 0; i < chosen.length; i++) {
