@@ -14,6 +14,12 @@ public final class Cells {
     private static final Pattern NUMBER =
             Pattern.compile("[+-]?(\\d{1,30}([.,]\\d{0,30})?|\\.\\d{1,30})([eE][+-]?\\d{1,3})?");
     private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2},\\d{3}");
+
+    /// A separator of thousands, which is never also the decimal mark.
+    private static final Pattern GROUPED =
+            Pattern.compile(
+                    "[1-9]\\d{0,2}([.,' \\u00a0\\u202f])\\d{3}(?:\\1\\d{3}){0,5}(?:(?!\\1)[.,]\\d{1,30})?");
+
     private static final Pattern TIME =
             Pattern.compile(
                     "(\\d{4})[-/](\\d\\d)[-/](\\d\\d)[T ](\\d?\\d)(:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d)?)?");
@@ -37,10 +43,19 @@ public final class Cells {
     /// @param decimalComma whether `1,500` is certain to mean 1.5; else it could mean 1500, and is
     ///   refused
     public static Optional<BigDecimal> number(String text, boolean decimalComma) {
-        if (!NUMBER.matcher(text).matches() || !decimalComma && THOUSANDS.matcher(text).matches()) {
-            return Optional.empty();
+        if (NUMBER.matcher(text).matches()) {
+            return !decimalComma && mayBeThousands(text)
+                    ? Optional.empty()
+                    : Optional.of(new BigDecimal(text.replace(',', '.')));
         }
-        return Optional.of(new BigDecimal(text.replace(',', '.')));
+        Matcher grouped = GROUPED.matcher(text);
+        return grouped.matches()
+                ? Optional.of(new BigDecimal(text.replace(grouped.group(1), "").replace(',', '.')))
+                : Optional.empty();
+    }
+
+    static boolean mayBeThousands(String text) {
+        return THOUSANDS.matcher(text).matches();
     }
 
     /// {@return epoch milliseconds of an ISO 8601 time, with `T` or a space and in UTC unless it

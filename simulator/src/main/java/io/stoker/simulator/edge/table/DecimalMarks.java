@@ -16,6 +16,8 @@ public final class DecimalMarks {
         for (int i = 0; i < seen.length; i++) {
             int at = number.indexOf(MARKS.charAt(i));
             seen[i] |= at >= 0;
+            // A repeated mark separates thousands, so the other one is the decimal mark.
+            seen[1 - i] |= at != number.lastIndexOf(MARKS.charAt(i));
             if (at >= 0
                     && at == number.length() - 4
                     && firstAmbiguous[i].isEmpty()

@@ -94,6 +94,11 @@ public final class TableTimes {
             return Cells.spanMillis(name, text);
         }
         double value = row.exact(name).map(BigDecimal::doubleValue).orElse(-1.0);
+        if (value < 0 && Cells.mayBeThousands(text)) {
+            throw refusal.apply(
+                    "%s: the comma in \"%s\" could separate thousands or decimals; save the table without thousands separators and with decimal points"
+                            .formatted(name, text));
+        }
         if (value < 0) {
             return Quantities.durationMillis(
                             LSF_LIMIT.matcher(text).replaceFirst("$1min").replace("(s)", "s"))

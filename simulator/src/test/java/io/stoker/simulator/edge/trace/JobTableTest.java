@@ -45,6 +45,26 @@ class JobTableTest {
         assertThat(job.details().queues().partition()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"7,195.5", "7.195,5", "7 195,5", "7\u202f195.5", "7'195.5"})
+    void readsANumberWithClearThousands(String seconds) throws IOException {
+        var read = read("submit;duration;gpus\n0;" + seconds + ";1", Map.of());
+
+        assertThat(read.rows().getFirst().runMillis()).isEqualTo(7_195_500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "submit;duration;gpus\n0;7.195,5;1\n5;1.496;1",
+                "submit;duration;gpus\n0;1.234.567;1\n5;1.496;1",
+                "submit,duration,gpus\n0,600,1\n5,\"1,496\",1"
+            })
+    void refusesATableWhoseMarkCouldSeparateThousands(String text) {
+        assertThatThrownBy(() -> read(text, Map.of()))
+                .hasMessageContaining("without thousands separators");
+    }
+
     @Test
     void asksForWhatItCannotKnowAndTakesTheAnswer() throws IOException {
         String text = "came,duration,gpus,time_limit\n0,60,1,30";
