@@ -1,6 +1,7 @@
 package io.stoker.scheduler.reservation;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.StopRules;
 import io.stoker.scheduler.capacity.FreeIndex;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Which nodes are kept when, and for whom: the scheduler's picture of reservations. Mutable, one
 /// writer.
@@ -25,6 +27,11 @@ public final class Windows {
     private long version;
     private final Map<Boolean, WindowIndex> indexes = new TreeMap<>();
     private long indexedAt;
+
+    /// The last run that found no time. It is first in line for ever, so each cycle asks again.
+    private @Nullable TooLong tooLong;
+
+    private long tooLongSince;
 
     public Windows(FreeIndex free) {
         this.free = free;
@@ -109,6 +116,10 @@ public final class Windows {
     public boolean neverLeaveTimeFor(PendingJob job, long now) {
         JobSpec spec = job.spec();
         long millis = Math.max(StopRules.maxHeldMillis(spec), job.remainingMillis());
+        var run = new TooLong(version + free.roster(), spec.realm(), millis);
+        if (run.equals(tooLong) && now >= tooLongSince) {
+            return true;
+        }
         var nodes = new BitSet();
         for (WindowTimes each : times.values()) {
             ReservationImage window = each.present();
@@ -118,6 +129,13 @@ public final class Windows {
                 window.nodes().forEach(nodes::set);
             }
         }
-        return !nodes.isEmpty() && IntStream.of(free.nodesOf(spec.realm())).allMatch(nodes::get);
+        if (nodes.isEmpty() || !IntStream.of(free.nodesOf(spec.realm())).allMatch(nodes::get)) {
+            return false;
+        }
+        tooLong = run;
+        tooLongSince = now;
+        return true;
     }
+
+    private record TooLong(long version, Realm realm, long millis) {}
 }
