@@ -6,6 +6,7 @@ from pathlib import Path
 
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.structure.files import File, Files, InclusionLevel
+from mkdocs.structure.pages import Page
 
 DOCS = Path(__file__).resolve().parents[1]
 ROOT = DOCS.parent
@@ -14,6 +15,14 @@ RELATIVE_LINK = re.compile(r"(?<=\]\()[^/)#:\s][^)#:\s]*(?=[)#])")
 INDEX_ENTRY = re.compile(r"^- \[(.+?)\]\((.+?)\)", re.M)
 NESTED_BULLET = re.compile(r"^((?:  )+) ?- ", re.M)
 IMAGES = {".png", ".svg"}
+# The first matching prefix gives a page's weight in search results. Guides have 1.
+SEARCH_WEIGHTS = {
+    "project/": 0.05,
+    "develop/": 0.05,
+    "operate/upgrade.md": 0.3,
+    "reference/http-api.md": 0.1,
+    "reference/": 0.3,
+}
 
 
 def site_path(source: Path) -> str:
@@ -75,6 +84,12 @@ def on_files(files: Files, config: MkDocsConfig) -> None:
         if source.suffix not in IMAGES:
             file.content_string, targets = read_page(source)
             pending += targets
+
+
+def on_page_markdown(_markdown: str, page: Page, **_: object) -> None:
+    """Ranks the guides above other pages, whose many short headings would otherwise fill the search results."""
+    weights = (weight for prefix, weight in SEARCH_WEIGHTS.items() if page.file.src_uri.startswith(prefix))
+    page.meta["search"] = {"boost": next(weights, 1)}
 
 
 def on_page_content(html: str, **_: object) -> str:

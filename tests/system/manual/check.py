@@ -30,6 +30,11 @@ class ManualTest(unittest.TestCase):
         pages = {str(page.relative_to("docs").with_suffix(".html")) for page in Path("docs").glob("*/*.md")}
         self.assertEqual(pages - {entry["location"] for entry in entries}, set())
 
+    def test_the_search_prefers_guides_to_reference_pages(self) -> None:
+        entries = json.loads((SITE / "search/search_index.json").read_text())["docs"]
+        weights = {entry["location"]: entry.get("boost", 1) for entry in entries}
+        self.assertGreater(weights["start/first-job.html"], weights["reference/cli.html"])
+
     def test_no_page_loads_from_another_host(self) -> None:
         external = re.compile(r'<(?:script|link|img)\b[^>]*(?:src|href)="(?:https?:)?//[^"]*')
         for page in SITE.rglob("*.html"):
