@@ -1,6 +1,7 @@
 package io.stoker.simulator.whatif;
 
 import io.stoker.control.BrainConfig;
+import io.stoker.control.BrainConfigBuilder;
 import io.stoker.control.forecast.LaterJob;
 import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.state.ClusterState;
@@ -102,15 +103,11 @@ final class WorldRun implements Observer {
 
     /// Plans when something happens, like the run without machines.
     private static BrainConfig pace() {
-        BrainConfig usual = BrainConfig.DEFAULT;
-        return new BrainConfig(
-                usual.suspectAfterMillis(),
-                0,
-                usual.leaseCheckMillis(),
-                NEVER,
-                false,
-                Integer.MAX_VALUE,
-                usual.repeatOrderMillis());
+        return BrainConfigBuilder.builder(BrainConfig.DEFAULT.planningWhenAsked())
+                .reconnectGraceMillis(0)
+                .planTickMillis(NEVER)
+                .mostPlacementsPerPlan(Integer.MAX_VALUE)
+                .build();
     }
 
     /// Runs until it is over.
