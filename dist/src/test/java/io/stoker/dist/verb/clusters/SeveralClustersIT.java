@@ -316,6 +316,16 @@ class SeveralClustersIT {
     }
 
     @Test
+    void submissionsContinueWhileTheDefaultClusterIsDown() throws IOException {
+        ok("clusters default east");
+        east.close();
+
+        assertThat(ok("submit --cluster any --name beside-outage -- true").err())
+                .contains("cluster east is unreachable");
+        assertThat(holders("beside-outage")).containsExactly("west");
+    }
+
+    @Test
     void aClusterWhereTheUserMayOnlyReadIsLeftOut() {
         shell.typing(
                 direct("east")
