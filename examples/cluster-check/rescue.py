@@ -24,7 +24,9 @@ def build() -> tuple[Any, Any]:
 
 def train(model: Any, optimizer: Any, step: int) -> None:
     optimizer.zero_grad()
-    model((torch.arange(1024.0, device=device) * (step + dist.get_rank())).sin()).square().mean().backward()
+    loss = model((torch.arange(1024.0, device=device) * (step + dist.get_rank())).sin()).square().mean()
+    loss.backward()
+    loss.item()  # Like most scripts, the survivor waits inside CUDA while its state is copied.
     optimizer.step()
 
 

@@ -2,7 +2,9 @@
 
 import os
 import random
+import resource
 import shutil
+import signal
 import unittest
 from importlib.util import find_spec
 from pathlib import Path
@@ -18,13 +20,17 @@ class ResumeTest(WarmGangTest):
         from stoker.resume import _training
 
         _training._POLL_SECONDS = 0  # As with slow steps, so that a save can follow any step.
+        self.patch()
         if self.protected:
             resume._install()
 
-    def attempts(self, script, protected=True, between=None, **options):
+    def patch(self):
+        """Changes a framework in each rank."""
+
+    def attempts(self, script, protected=True, between=None, clean=True, **options):
         """Runs one job, with a new attempt after each failure. Returns its batches and results."""
         self.protected, saved, job = protected, "", len(self.processes)
-        for name in ("output", "events"):
+        for name in ("output", "events") if clean else ("events",):
             shutil.rmtree(self.folder / name, ignore_errors=True)
             (self.folder / name).unlink(missing_ok=True)
         for attempt in range(3):
@@ -87,6 +93,77 @@ class ResumeTest(WarmGangTest):
         self.fault(9, 0, "notice")
         self.assertEqual(self.attempts("drawn_trainer", between=damage, plain=True, workers=1)[1], results)
         self.assertIn("continues after step 8", self.read(min(self.peers)))
+
+    def test_a_damaged_state_of_lightning_yields_too(self):
+        def damage(folder):
+            (file,) = folder.glob("*.ckpt")
+            file.write_bytes(b"x" * file.stat().st_size)
+
+        _, results = self.attempts("drawn_lightning", False, plain=True, workers=1, DRAW=0)
+        self.fault(9, 0, "notice")
+        found = self.attempts("drawn_lightning", between=damage, plain=True, workers=1)[1]
+        self.assertEqual(found[0]["weights"], results[0]["weights"])
+        self.assertRegex(self.read(min(self.peers)), "(?s)is not used: it did not load.*continues after step")
+
+    def test_data_that_does_not_load_costs_no_state(self):
+        options = {"plain": True, "workers": 1, "DRAW": 0}
+        expected = self.attempts("drawn_lightning", False, **options)
+        self.fault(3, 0, "notice")
+        found = self.attempts("drawn_lightning", between=lambda _: self.fault("data", 0, "error"), **options)
+        self.assertEqual(found, expected)
+
+    def repeats_no_finished_training(self, script):
+        for saves, draw in (("no", 0), ("steps", 1)):
+            with self.subTest(saves=saves):
+                options = {"plain": True, "workers": 1, "VARIANT": "twice", "SAVES": saves, "DRAW": draw}
+                expected = self.attempts(script, False, **options)
+                self.fault(11, 0, "notice")
+                self.fault("end", 0, "error")
+                self.assertEqual(self.attempts(script, **options), expected)
+
+    def test_two_trainings_of_transformers(self):
+        self.repeats_no_finished_training("drawn_trainer")
+
+    def test_two_trainings_of_lightning(self):
+        self.repeats_no_finished_training("drawn_lightning")
+
+    def test_a_new_job_in_the_same_folder_starts_anew(self):
+        for script in ("drawn_trainer", "drawn_lightning"):
+            options = {"plain": True, "workers": 1, "VARIANT": "twice", "SAVES": "steps", "DRAW": 0}
+            batches, _ = self.attempts(script, **options)
+            self.assertEqual(self.attempts(script, clean=False, **options)[0], batches)
+
+    def test_a_requested_save_that_fails_ends_no_training(self):
+        def patch():
+            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+            if os.environ["RANK"] == "0":
+                resource.setrlimit(resource.RLIMIT_FSIZE, (200_000, 200_000))
+
+        self.patch = patch
+        for script in ("drawn_trainer", "drawn_lightning"):
+            self.attempts(script, plain=True, VARIANT="twice", SAVES="no", DRAW=0, WIDTH=256)
+            self.assertIn("cannot keep step", self.read(min(self.peers)))
+            self.assertIn("checkpoint refused", self.read(min(self.peers), "notify"))
+            self.assertEqual(list(self.folder.glob("job-*")), [])
+
+    def test_a_logger_with_other_private_fields_is_told_and_the_training_continues(self):
+        def patch():
+            from lightning.pytorch.loggers import CSVLogger
+
+            set_up = CSVLogger.__init__
+
+            def set_up_without_name(logger, *arguments, **options):
+                set_up(logger, *arguments, **options)
+                del logger._name
+
+            CSVLogger.__init__, CSVLogger.name = set_up_without_name, "logs"
+
+        self.patch = patch
+        batches, results = self.attempts("drawn_lightning", False, plain=True, workers=1, DRAW=0)
+        self.fault(3, 0, "notice")
+        found, continued = self.attempts("drawn_lightning", plain=True, workers=1)
+        self.assertEqual((found, continued[0]["weights"]), (batches, results[0]["weights"]))
+        self.assertIn("CSVLogger may start a new log", self.read(min(self.peers)))
 
     @unittest.skipUnless(all(map(find_spec, ("tensorboard", "wandb", "mlflow"))), "needs TensorBoard, W&B and MLflow")
     def test_trackers_keep_one_run(self):

@@ -8,6 +8,7 @@ import time
 from gangs import KILL, RELEASED
 from stoker import worker
 from stoker._rpc import Interrupted, call
+from stoker.warm import _store
 from stoker.warm._meeting import attempt_key
 from warm_gangs import WarmGangTest
 
@@ -148,6 +149,20 @@ class WarmTest(WarmGangTest):
         self.assertEqual(self.result(), expected)
         self.launch("ddp", workers=1)
         self.exits(6, 1, "expected format 1 and 1 ranks, found 1 and 2")
+
+    def test_a_hanging_checkpoint_disk_does_not_hold_the_survivors(self):
+        expected = self.undisturbed("ddp")
+        self.prepare = lambda: setattr(_store, "_STALL_SECONDS", 0.5)
+        self.fault(5, 0, "worker")
+        self.launch("ddp")
+        new = self.folder / f"warm-step-5.3-{self.processes[3][0].pid}.new"
+        new.mkdir()
+        os.mkfifo(new / "warm.json")  # Opening it blocks.
+        self.exits(2, -KILL)
+        self.remove(2)
+        self.prints(3, "goes on without a checkpoint")
+        self.start(self.add(0, 2))
+        self.assertEqual(self.result(), expected)
 
     def test_a_checkpoint_of_0_3_0_resumes(self):
         samples, expected = self.undisturbed("ddp")

@@ -17,6 +17,7 @@ from torch.utils.data import DataLoader, IterableDataset
 from .. import _random_states
 from . import _lightning_run, _training
 from ._carried import Unsaved
+from ._lightning_run import or_else
 from ._loaders import RepeatableBatches, SkippingStream
 from ._training import Training, requeue
 
@@ -47,6 +48,8 @@ def install(lightning: Any) -> None:
 
     @functools.wraps(save)
     def save_and_keep(trainer: Any, filepath: Any, weights_only: Any = False, *arguments: Any, **options: Any) -> None:
+        if _hooks(trainer) and not sys.exc_info()[0]:
+            _training.before_save(Path(filepath))
         save(trainer, filepath, weights_only, *arguments, **options)
         for hooks in () if weights_only else _hooks(trainer):
             hooks.saved(trainer, str(filepath))
@@ -79,7 +82,7 @@ class _Hooks:
         self._folder: Path | None = None
         self._unsaved = Unsaved((), bool)
         self._done, self._step, self._in_batch = 0, -1, False
-        self._epoch_ended = False
+        self._epoch_ended = self._finished = False
 
     def __reduce__(self) -> Any:
         """Spawned ranks, and copies of the module, get the trainer with its callbacks."""
@@ -90,9 +93,11 @@ class _Hooks:
 
     def on_load_checkpoint(self, trainer: Any, pl_module: Any, checkpoint: dict[str, Any]) -> None:
         _lightning_run.move_paths(checkpoint, self._training.run)
+        trainer.should_stop |= self._own.get("stop", False)
         if self._own.get("epoch_ended"):
-            for counts in checkpoint["loops"]["fit_loop"]["epoch_progress"].values():
-                counts["completed"] = counts["processed"]
+            with or_else("the saved epoch may end a second time"):
+                for counts in checkpoint["loops"]["fit_loop"]["epoch_progress"].values():
+                    counts["completed"] = counts["processed"]
 
     def follow(self, loader: Any) -> Any:
         if hasattr(loader, "load_state_dict"):  # Lightning saves its position.
@@ -113,18 +118,30 @@ class _Hooks:
 
     def on_train_start(self, trainer: Any, pl_module: Any) -> None:
         self._training.run |= _lightning_run.describe(trainer)
-        for name, value in self._own.get("metrics", {}).items():  # Schedulers and callbacks monitor them.
-            trainer.callback_metrics.setdefault(name, value.to(pl_module.device) if hasattr(value, "to") else value)
+        self._restore_metrics(trainer, pl_module)
         if trainer.is_global_zero:
             self._unsaved = Unsaved([pl_module, trainer.datamodule, *trainer.callbacks], _has_state)
         if self._own.get("done") is not None:
             _random_states.restore(self._own["random"])
-        elif self._own.get("epoch_ended") and hasattr(trainer.fit_loop, "on_iteration_done"):
+        elif self._own.get("epoch_ended"):
             # Under `max_steps`, Lightning would end the saved epoch again, and so skip the next one's order.
-            for loop in (trainer.fit_loop, trainer.fit_loop.epoch_loop, trainer.fit_loop.epoch_loop.val_loop):
-                loop.on_iteration_done()
+            _end_restart(trainer)
             _random_states.restore(self._own["random"])
             self._continue_passes()
+
+    def _restore_metrics(self, trainer: Any, module: Any) -> None:
+        """Schedulers and callbacks monitor them, and scripts read them after `fit`."""
+        for name, value in self._own.get("metrics", {}).items():
+            trainer.callback_metrics.setdefault(name, value.to(module.device) if hasattr(value, "to") else value)
+
+    def on_fit_end(self, trainer: Any, pl_module: Any) -> None:
+        self._finished = True
+        if self._own:  # The state had every step.
+            self._restore_metrics(trainer, pl_module)
+            _end_restart(trainer)
+            _random_states.restore(self._own["random"])
+        elif self._step >= 0 and not self._training.is_rescued():
+            self._save(trainer)  # Otherwise a fault in the rest of the script would repeat the training.
 
     def on_train_batch_start(self, trainer: Any, pl_module: Any, batch: Any, batch_idx: int) -> None:
         training, self._epoch_ended = self._training, False
@@ -145,11 +162,12 @@ class _Hooks:
         own, self._own = self._own, {}
         if own["requested"]:
             _random_states.restore(own["random"])
-            vars(trainer.fit_loop.epoch_loop).update(own["loop"])
+            with or_else("the steps in the logs may be off by one"):
+                trainer.fit_loop.epoch_loop.on_load_checkpoint(own["loop"])
         elif own["done"] is None:
             _lightning_run.step_plateaus(trainer, own.get("plateaus", []))
-        # Otherwise Lightning omits this epoch's step of a scheduler such as ReduceLROnPlateau.
-        vars(trainer.fit_loop)["_restarting"] = False
+        with or_else("ReduceLROnPlateau may miss this epoch"):
+            trainer.fit_loop.on_iteration_done()
 
     def on_train_batch_end(self, trainer: Any, pl_module: Any, outputs: Any, batch: Any, batch_idx: int) -> None:
         self._done, self._in_batch = batch_idx + 1, False
@@ -164,28 +182,39 @@ class _Hooks:
         writer = trainer.strategy.checkpoint_io
         if asynchronous := _is_asynchronous(writer):
             trainer.strategy.checkpoint_io = writer.checkpoint_io
-        trainer.save_checkpoint(self._folder / "state.ckpt")
+        written = False
+        with self._training.requested_save():
+            trainer.save_checkpoint(self._folder / "state.ckpt")
+            written = True
+        if not written:
+            trainer.strategy.barrier()  # The other ranks wait at the end of their save.
         if asynchronous:
             trainer.strategy.checkpoint_io = writer
+        self._commit(trainer, self._folder / "state.ckpt")
         self._folder = None
-        if self._training.stopping:
+        if self._training.stopping and not self._finished:
             for logger in trainer.loggers:
                 logger.finalize("finished")
             requeue()
 
     def on_save_checkpoint(self, trainer: Any, pl_module: Any, checkpoint: dict[str, Any]) -> None:
-        if self._folder and "loops" in checkpoint:  # The batch that was fetched has not begun.
-            batches = checkpoint["loops"]["fit_loop"]["epoch_loop.batch_progress"]
-            for counts in (batches["total"], batches["current"]):
-                counts["ready"] = counts["started"]
-            batches["is_last_batch"] = False
+        if self._folder and not self._finished:  # The batch that was fetched has not begun.
+            with or_else("a restart may skip one batch"):
+                batches = checkpoint["loops"]["fit_loop"]["epoch_loop.batch_progress"]
+                for counts in (batches["total"], batches["current"]):
+                    counts["ready"] = counts["started"]
+                batches["is_last_batch"] = False
 
     def saved(self, trainer: Any, path: str) -> None:
         """A save from a signal handler or after an error may hold half a step."""
         unfit = self._in_batch or self._step < 0 or sys.exc_info()[0] or "://" in path
-        if not self._folder and (unfit or _is_asynchronous(trainer.strategy.checkpoint_io)):
-            return
-        training, loop = self._training, vars(trainer.fit_loop.epoch_loop)
+        if not (self._folder or self._finished or unfit or _is_asynchronous(trainer.strategy.checkpoint_io)):
+            self._commit(trainer, Path(path))
+
+    def _commit(self, trainer: Any, path: Path) -> None:
+        training, loop = self._training, {}
+        with or_else("the steps in the logs may be off by one after a restart"):
+            loop = trainer.fit_loop.epoch_loop.on_save_checkpoint()
         ended = not self._folder and (trainer.is_last_batch or self._done >= trainer.num_training_batches)
         own = {
             "requested": bool(self._folder),
@@ -196,10 +225,17 @@ class _Hooks:
             "plateaus": _lightning_run.plateaus(trainer),
             "metrics": dict(trainer.callback_metrics),
             "random": _random_states.capture(),
-            "loop": {name: loop[name] for name in ("_batches_that_stepped",) if name in loop},
+            "loop": loop,
+            "stop": bool(trainer.should_stop),
         }
         folder = self._folder or training.new_folder(trainer.global_step)
-        training.commit(trainer.global_step, folder, Path(path), own, _lightning_run.best_files(trainer))
+        training.commit(trainer.global_step, folder, path, own, _lightning_run.best_files(trainer))
+
+
+def _end_restart(trainer: Any) -> None:
+    with or_else("the next epoch may have another order"):
+        for loop in (trainer.fit_loop, trainer.fit_loop.epoch_loop, trainer.fit_loop.epoch_loop.val_loop):
+            loop.on_iteration_done()
 
 
 def _is_asynchronous(writer: Any) -> bool:

@@ -2,16 +2,35 @@
 
 from __future__ import annotations
 
+import contextlib
 import csv
 import functools
 import os
+from collections.abc import Iterator
 from typing import Any
 
+from .._ranks import log
 from . import _trackers
 from ._states import local, portable
 
 _WITH_FILES = ("CSVLogger", "TensorBoardLogger")
 _PATHS = ("dirpath", "best_model_path", "kth_best_model_path", "last_model_path")
+
+
+@contextlib.contextmanager
+def or_else(consequence: str) -> Iterator[None]:
+    """For what Lightning does not promise to keep. The training goes on without it."""
+    try:
+        yield
+    except (AttributeError, KeyError, TypeError) as error:
+        log(f"this release of Lightning differs ({error!r}), so {consequence}")
+
+
+def _replace(logger: Any, **fields: Any) -> None:
+    """Only a logger's constructor takes these, and the script holds the logger that it has made."""
+    for name in fields:
+        getattr(logger, name)
+    vars(logger).update(fields)
 
 
 def _loggers(trainer: Any, *kinds: str) -> list[Any]:
@@ -39,15 +58,18 @@ def continue_run(trainer: Any, run: dict[str, Any]) -> None:
     for index, saver in enumerate(_savers(trainer)[: len(run.get("savers", ()))]):
         saver.dirpath = local(run["savers"][index][1])
     for index, logger in enumerate(_loggers(trainer, *_WITH_FILES)[: len(run.get("loggers", ()))]):
-        folder, name, version = run["loggers"][index]
-        vars(logger).update(_root_dir=local(folder), _save_dir=local(folder), _name=name, _version=version)
-        vars(logger)["_experiment"] = None
-        if os.path.isfile(file := os.path.join(logger.log_dir, "metrics.csv")) and _is_first_rank(trainer):
-            with open(file, newline="") as text:  # The logger deletes the file when it begins.
-                rows = [row for row in csv.DictReader(text) if None not in row.values()]
-            _continue_table(logger.experiment, [row for row in rows if int(row["step"]) < run.get("step", 0)])
+        with or_else(f"{type(logger).__name__} may start a new log"):
+            folder, name, version = run["loggers"][index]
+            _replace(logger, _root_dir=local(folder), _name=name, _version=version, _experiment=None)
+            if hasattr(logger, "_save_dir"):
+                _replace(logger, _save_dir=local(folder))
+            if os.path.isfile(file := os.path.join(logger.log_dir, "metrics.csv")) and _is_first_rank(trainer):
+                with open(file, newline="") as text:  # The logger deletes the file when it begins.
+                    rows = [row for row in csv.DictReader(text) if None not in row.values()]
+                _continue_table(logger.experiment, [row for row in rows if int(row["step"]) < run.get("step", 0)])
     for index, logger in enumerate(_loggers(trainer, "MLFlowLogger")[: len(run.get("mlflow", ()))]):
-        vars(logger).update(_run_id=run["mlflow"][index], _initialized=False)
+        with or_else("MLflow gets a new run"):
+            _replace(logger, _run_id=run["mlflow"][index], _initialized=False)
     for callback in trainer.callbacks if run else ():
         if hasattr(callback, "config_filename"):  # LightningCLI refuses to replace the run's own config.yaml.
             callback.overwrite = True
@@ -60,12 +82,12 @@ def _continue_table(writer: Any, rows: list[dict[str, str]]) -> None:
     writer.log_metrics = functools.partial(_log_once, type(writer).log_metrics, writer, last)
 
 
-def _log_once(log: Any, writer: Any, logged: list[Any], metrics: dict[str, Any], step: int | None = None) -> None:
+def _log_once(write: Any, writer: Any, logged: list[Any], metrics: dict[str, Any], step: int | None = None) -> None:
     """The validation after the last finished step may run a second time."""
     if (row := (str(step), {*metrics, "step"})) in logged:
         logged.remove(row)
     else:
-        log(writer, metrics, step)
+        write(writer, metrics, step)
 
 
 def plateaus(trainer: Any) -> list[int]:

@@ -24,8 +24,29 @@ class _Proxy:
         return len(self._inner)
 
 
-class RepeatableBatches(_Proxy):
-    """Stands for a batch sampler, and remembers the random states from which a pass got its order."""
+class RepeatableReads(_Proxy):
+    """Stands for a batch sampler. A save comes after the next batch was read, with random masks or crops."""
+
+    def __init__(self, inner: Any) -> None:
+        super().__init__(inner)
+        # Both have random states by the number of the batch that is read with them.
+        self.last_read: dict[int, Any] = {}
+        self.replay: dict[int, Any] = {}
+
+    def __iter__(self) -> Iterator[Any]:
+        return self._reading(iter(self._inner), 0)
+
+    def _reading(self, batches: Iterator[Any], number: int) -> Iterator[Any]:
+        for batch in batches:
+            _random_states.restore(self.replay.pop(number, {}))
+            self.last_read = {number: _random_states.capture()}
+            yield batch
+            number += 1
+        _random_states.restore(self.replay.pop(number, {}))
+
+
+class RepeatableBatches(RepeatableReads):
+    """Also remembers the random states from which a pass got its order."""
 
     def __init__(self, inner: Any) -> None:
         super().__init__(inner)
@@ -45,7 +66,7 @@ class RepeatableBatches(_Proxy):
             generator.set_state(states[1][index])
 
     def position(self) -> dict[str, Any]:
-        return {"order": self._order, "now": self._capture()}
+        return {"order": self._order, "now": self._capture(), "read": self.last_read}
 
     def continue_at(self, position: dict[str, Any], epoch: int, done: int | None) -> None:
         """`done` counts the batches of that epoch, and is None if the epoch has yet to draw its order."""
@@ -53,18 +74,19 @@ class RepeatableBatches(_Proxy):
             getattr(sampler, "set_epoch", int)(epoch)  # Loader processes begin before Lightning sets it.
         self._restore(position["now"])
         self._resumed = None if done is None else (position["order"], done)
+        self.replay = {number: states for number, states in position.get("read", {}).items() if number == done}
 
     def __iter__(self) -> Iterator[Any]:
         now = self._capture()
         (self._order, done), self._resumed = self._resumed or (now, 0), None
         if self._order is now:
-            yield from self._inner
+            yield from super().__iter__()
             return
         self._restore(self._order)
         batches = iter(self._inner)
         first = list(itertools.islice(batches, done, done + 1))
         _random_states.restore(now[0])
-        yield from itertools.chain(first, batches)
+        yield from self._reading(itertools.chain(first, batches), done)
 
 
 class SkippingStream(_Proxy):

@@ -47,6 +47,11 @@ def rejection(name: str) -> Path:
     return worker.checkpoint_dir() / f".{_prefix()}rejected-{name}"
 
 
+def beginning(command: str) -> Path:
+    """Returns the file that marks a command whose training has begun."""
+    return worker.checkpoint_dir() / f".{_prefix()}began-{command}"
+
+
 @dataclass
 class State:
     folder: Path
@@ -138,6 +143,15 @@ def link(source: Path, target: Path) -> None:
             new = copy.with_name(f"{copy.name}.{os.getpid()}.new")
             shutil.copyfile(file, new)
             new.replace(copy)
+
+
+def detach(path: Path) -> None:
+    """A framework that writes to the same name again would change the states that link to it."""
+    with contextlib.suppress(OSError):
+        for file in files(path):
+            with contextlib.suppress(FileNotFoundError):
+                if file.stat().st_nlink > 1:
+                    file.unlink()
 
 
 def stays_in_place(path: Path) -> bool:

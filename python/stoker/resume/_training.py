@@ -7,6 +7,7 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import sys
 import tempfile
 import time
@@ -30,6 +31,9 @@ _POLL_SECONDS = 0.5
 _MAX_STEPS_PER_POLL = 64
 _BEST = "stoker-best"
 _OF_ONE_START = re.compile(r"--local.rank.*|hydra\..*")
+_LOADS = re.compile(r"(^|_)(load|restore|resume)(_|$)")
+# A script's data may fail to load too, which says nothing about its state.
+_LOADERS = re.compile(r"transformers\.(trainer|integrations)|.*\.checkpoint_connector$|stoker\.|torch\.(nn|optim)\.")
 _TIME_STAMP = re.compile(r"20\d\d[-_./]?[01]\d[-_./]?[0-3]\d([-_T :./]?\d\d)*|1\d{9}(\.\d+)?|\d\d:\d\d:\d\d")
 
 
@@ -37,6 +41,7 @@ class Rescue(Protocol):
     """`stoker.warm`, which saves and resumes in place of the framework while it can."""
 
     round: str
+    continues: bool
 
     def protection(self) -> Protection: ...
 
@@ -81,6 +86,21 @@ def _command() -> list[str]:
     return [Path(sys.argv[0]).name, *(_TIME_STAMP.sub("", _states.portable(word)) for word in words)]
 
 
+def began_before() -> bool:
+    """Returns whether this start of the script may meet the files of an earlier one."""
+    return bool(rescue and rescue.continues or _states.newest_step() or _states.beginning(_digest(_command())).exists())
+
+
+def protection() -> Protection:
+    return rescue.protection() if rescue else Protection.FRAMEWORK
+
+
+def before_save(path: Path) -> None:
+    """Every rank calls it before the framework writes there."""
+    _states.detach(path)
+    _highest(0)
+
+
 def requeue() -> NoReturn:
     """Skips the script's handlers, which would take the training for finished or failed."""
     sys.stdout.flush()
@@ -90,11 +110,11 @@ def requeue() -> NoReturn:
 
 def is_load_error(error: BaseException) -> bool:
     """Returns whether a state is at fault, and not memory, a GPU or another rank."""
-    frames = traceback.extract_tb(error.__traceback__)
+    frames = [(f.f_globals.get("__name__", ""), f.f_code.co_name) for f, _ in traceback.walk_tb(error.__traceback__)]
     transient = {"MemoryError", "OutOfMemoryError", "AcceleratorError", "DistError", "SystemExit", "KeyboardInterrupt"}
-    if transient & {kind.__name__ for kind in type(error).__mro__} or "distributed_c10d" in frames[-1].filename:
+    if transient & {kind.__name__ for kind in type(error).__mro__} or "distributed_c10d" in frames[-1][0]:
         return False
-    return any(re.search(r"(^|_)(load|restore|resume)(_|$)", frame.name) for frame in frames)
+    return any(_LOADERS.match(module) and _LOADS.search(function) for module, function in frames)
 
 
 class Training:
@@ -116,6 +136,7 @@ class Training:
         self._steps_per_poll = self._until_poll = 1
         self._reported: Protection | None = None
         self._progress_at = 0.0
+        self._problem = ""
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
@@ -160,6 +181,8 @@ class Training:
                 " gets the job's checkpoint on every node"
             )
         self._began_at = self._saved_at = time.monotonic()
+        with contextlib.suppress(OSError):
+            _states.beginning(_digest(_command())).touch()
         if not self.state:
             return {}
         if _rank() == 0:
@@ -175,11 +198,10 @@ class Training:
         return self.run | {"seconds": self.earlier_seconds + time.monotonic() - self._began_at}
 
     def is_rescued(self) -> bool:
-        protection = rescue.protection() if rescue else Protection.FRAMEWORK
-        if protection != self._reported:
-            self._reported = protection
-            protection.report()
-        return protection is Protection.SURVIVORS
+        if (now := protection()) != self._reported:
+            self._reported = now
+            now.report()
+        return now is Protection.SURVIVORS
 
     def poll(self) -> None:
         """Agrees on `wanted` and `stopping`. Every rank calls it in every step, and few calls communicate."""
@@ -205,9 +227,19 @@ class Training:
         """Returns the same name in every rank, once all have come here."""
         return _states.folder_for(self._key, step, _highest(uuid.uuid4().int % 10**6)[0])
 
+    @contextlib.contextmanager
+    def requested_save(self) -> Iterator[None]:
+        """A save that the script did not ask for must not end it. The next `commit` tells the error."""
+        try:
+            yield
+        except BaseException as error:
+            if isinstance(error, (SystemExit, KeyboardInterrupt)):
+                raise
+            self._problem = self._problem or f"{type(error).__name__}: {error}"
+
     def commit(self, step: int, folder: Path, save: Path, own: dict[str, Any], best: Iterable[str] = ()) -> None:
         """Reports what the framework has written to `save`. Every rank calls it, and a failure ends no training."""
-        problem, leads = "", False
+        problem, self._problem, leads = self._problem, "", False
         in_place = folder in save.parents or bool(_highest(_states.stays_in_place(save))[0])
         best = [path for path in best if not _states.stays_in_place(Path(path))]
         _highest(0)
@@ -220,12 +252,14 @@ class Training:
             for number, path in enumerate(best if _rank() == 0 else ()):
                 _states.link(Path(path), folder / _BEST / str(number))
             leads = _is_first(folder / ".part")
-        except OSError as failed:
-            problem = str(failed)
+        except Exception as failed:  # PyTorch reports a full disk as a RuntimeError.
+            problem = problem or str(failed)
         *leaders, any_failed = _highest(*(leads and rank == _rank() for rank in range(_size())), bool(problem))
         if leads and not any_failed:
             index = {"step": step, "parts": sum(leaders), "best": [_states.portable(path) for path in best]}
             problem = self._report(folder, save if in_place else folder / save.name, sum(leaders[: _rank()]), index)
+        if any_failed:
+            shutil.rmtree(folder, ignore_errors=True)
         if problem:
             log(f"cannot keep step {step}: {problem}")
             with contextlib.suppress(OSError):

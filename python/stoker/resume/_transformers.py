@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 from collections.abc import Sized
 from pathlib import Path
 from typing import Any
 
 import torch
+from torch.utils.data import IterableDataset
 from transformers.trainer_callback import TrainerCallback
 
 from .. import _random_states
 from . import _trackers, _training
 from ._carried import Carried, Unsaved
+from ._loaders import RepeatableReads
+from ._protection import Protection
 from ._states import local, portable
 from ._training import Training, requeue
 
@@ -41,8 +45,23 @@ def install(module: Any) -> None:
             callback.remove()
 
     module.Trainer.train = train
+    if hasattr(module.TrainingArguments, "overwrite_output_dir"):
+        _accept_own_folder(module.TrainingArguments)
     if hasattr(module, "skip_first_batches"):
         module.skip_first_batches = functools.partial(_skip_in_same_epoch, module.skip_first_batches)
+
+
+def _accept_own_folder(arguments: Any) -> None:
+    """The example scripts of Transformers 4 refuse a folder that has files, such as their logs, but no checkpoint."""
+    original = arguments.__post_init__
+
+    @functools.wraps(original)
+    def post_init(args: Any) -> None:
+        original(args)
+        if _training.began_before() and not any(Path(args.output_dir).glob("checkpoint-*")):
+            args.overwrite_output_dir = True
+
+    arguments.__post_init__ = post_init
 
 
 def _skip_in_same_epoch(skip: Any, loader: Any, *arguments: Any, **options: Any) -> Any:
@@ -61,20 +80,29 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         self._replaced: dict[str, Any] = {}
         self._folder: Path | None = None
         self._best: str | None = None
-        self._in_epoch = self._finished = False
+        self._reads = RepeatableReads(())
+        self._random: dict[str, Any] = {}
+        self._in_epoch = self._finished = self._has_end = False
+        self._evaluates_first = getattr(trainer.args, "eval_on_start", False)
         for name, path in training.run.get("folders", {}).items():
             if name in self._folders():
                 setattr(self._folders()[name], name.partition(".")[2], local(path))
         if training.state:
             trainer.args.eval_on_start = False
         trainer.add_callback(self)
-        if hasattr(trainer, "get_batch_samples"):
-            trainer.get_batch_samples = functools.partial(self._batches, trainer.get_batch_samples)
+        wrappers = {"get_batch_samples": self._batches, "save_model": self._save_model, "_save_checkpoint": self._save}
+        self._wrapped = {name: vars(trainer).get(name) for name in wrappers if hasattr(trainer, name)}
+        for name in self._wrapped:
+            setattr(trainer, name, functools.partial(wrappers[name], getattr(trainer, name)))
 
     def remove(self) -> None:
         self._end_request()
         self._trainer.remove_callback(self)
-        vars(self._trainer).pop("get_batch_samples", None)
+        self._trainer.args.eval_on_start = self._evaluates_first
+        for name, of_script in self._wrapped.items():
+            vars(self._trainer).pop(name, None)
+            if of_script:
+                setattr(self._trainer, name, of_script)
 
     def _callbacks(self) -> list[Any]:
         return list(self._trainer.callback_handler.callbacks)
@@ -85,7 +113,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         owners = {"args": self._trainer.args} | ({"board": boards[0]} if boards else {})
         return {f"{key}.{name}": one for key, one in owners.items() for name in _FOLDERS if hasattr(one, name)}
 
-    def on_train_begin(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+    def on_train_begin(self, args: Any, state: Any, control: Any, train_dataloader: Any = None, **_: Any) -> None:
         training = self._training
         names = {name: getattr(owner, name.partition(".")[2]) for name, owner in self._folders().items()}
         training.run["folders"] = training.run.get("folders", {}) | {k: portable(v) for k, v in names.items() if v}
@@ -95,8 +123,17 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         self._own = training.begin()
         if self._own:
             self._restore(state, control)
+        if self._own or _training.protection() is not Protection.SURVIVORS:
+            self._follow(getattr(train_dataloader, "base_dataloader", None))
         owners = [self._trainer, *self._callbacks()] if state.is_world_process_zero else []
         self._unsaved = Unsaved(owners, _has_state, self._carried.names())
+
+    def _follow(self, loader: Any) -> None:
+        """Loader processes have generators of their own, and a stateful loader looks into its sampler."""
+        if getattr(loader, "batch_sampler", None) is None or loader.num_workers or hasattr(loader, "load_state_dict"):
+            return
+        if not isinstance(loader.dataset, IterableDataset):
+            self._reads = vars(loader)["batch_sampler"] = RepeatableReads(loader.batch_sampler)
 
     def _restore(self, state: Any, control: Any) -> None:
         own = self._own
@@ -107,6 +144,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         state.best_model_checkpoint = own["best"] and local(own["best"])
         # The Trainer would run one more step.
         self._finished = control.should_training_stop = own["finished"]
+        self._random = own.get("random", {}) if self._finished else {}
 
     def on_epoch_begin(self, args: Any, state: Any, control: Any, train_dataloader: Any = None, **_: Any) -> None:
         self._order, self._in_epoch = None, True
@@ -115,14 +153,25 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
 
     def _batches(self, original: Any, *arguments: Any, **options: Any) -> Any:
         """Some samplers draw their order from the global generators, at an epoch's first batch."""
+        if self._finished:
+            return [], None
+        replays = False
         if self._order is None:
             if self._own and self._trainer.state.epoch % 1 and not self._trainer.args.ignore_data_skip:
                 _random_states.restore(self._own["order"] or {})
+                for number, states in self._own.get("read", {}).items():  # Accelerate reads one batch ahead.
+                    self._reads.replay, replays = {number: states, number + 1: self._own["random"]}, True
             self._order, self._own = _random_states.capture(), {}
-        return ([], None) if self._finished else original(*arguments, **options)
+        batches = original(*arguments, **options)
+        if replays and not self._reads.replay:  # The Trainer is about to restore the states from before these reads.
+            self._random = _random_states.capture()
+        self._reads.replay = {}
+        return batches
 
     def on_step_begin(self, args: Any, state: Any, control: Any, **_: Any) -> None:
         self._end_request()
+        _random_states.restore(self._random)
+        self._random = {}
         if not hasattr(TrainerCallback, "on_pre_optimizer_step"):
             self._training.poll()
 
@@ -146,14 +195,19 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         if args.save_strategy != "best":  # There the evaluation decides whether to save.
             self._request(args, state, control)
 
+    def on_train_end(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        _random_states.restore(self._random)  # The script may go on, with another training.
+
     def _epoch_end_follows(self, state: Any) -> bool:
         """A resumed Trainer omits the evaluation and save at the end of a finished epoch."""
         return self._in_epoch and state.epoch % 1 == 0
 
     def _request(self, args: Any, state: Any, control: Any) -> None:
         """The save goes to a folder of its own, so that the script's folder has the files of an undisturbed run."""
-        busy = control.should_save or control.should_evaluate or control.should_training_stop
-        if self._training.wanted and not busy and not self._epoch_end_follows(state):
+        wanted = self._training.wanted and not self._epoch_end_follows(state)
+        if control.should_training_stop:  # Otherwise a fault in the rest of the script would repeat the training.
+            wanted = not (self._in_epoch or self._finished or self._has_end or self._training.is_rescued())
+        if wanted and not control.should_save and not control.should_evaluate:
             self._folder, self._best = self._training.new_folder(state.global_step), state.best_model_checkpoint
             values = {"output_dir": str(self._folder), "save_only_model": False, "push_to_hub": False}
             self._replaced = {name: getattr(args, name) for name in values}
@@ -163,6 +217,16 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
     def _end_request(self) -> None:
         vars(self._trainer.args).update(self._replaced)
         self._replaced, self._folder = {}, None
+
+    def _save(self, original: Any, *arguments: Any, **options: Any) -> Any:
+        with self._training.requested_save() if self._folder else contextlib.nullcontext():
+            return original(*arguments, **options)
+
+    def _save_model(self, original: Any, *arguments: Any, **options: Any) -> Any:
+        """A checkpoint begins with this call. An error must end here, because the ranks may meet just after it."""
+        if options.get("_internal_call") and arguments and Path(arguments[0]).name.startswith("checkpoint-"):
+            _training.before_save(Path(arguments[0]))
+        return self._save(original, *arguments, **options)
 
     def on_save(self, args: Any, state: Any, control: Any, **_: Any) -> None:
         training, save = self._training, Path(args.output_dir, f"checkpoint-{state.global_step}")
@@ -174,7 +238,9 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
             state.best_model_checkpoint = self._best
         best = state.best_model_checkpoint
         own = self._extras() | {"best": best and portable(best), "finished": control.should_training_stop}
+        own |= {"read": self._reads.last_read, "random": _random_states.capture()}
         training.commit(state.global_step, folder, save, own, [best] if best else [])
+        self._has_end = control.should_training_stop
         if training.stopping and self._epoch_end_follows(state):
             training.wanted = True
         elif training.stopping and not control.should_training_stop:

@@ -54,6 +54,7 @@ class Marks:
         self._progress = Progress(*ranks_of_worker())
         self._resuming = contextlib.ExitStack()
         self.round, self._fallback = link.plan.round, Protection.NO_RESCUE
+        self.continues = self._first > 0
         self._run: dict[str, Any] = {}
         _training.rescue = self
         register_optimizer_step_pre_hook(self._before_step)

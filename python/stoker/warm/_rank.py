@@ -47,6 +47,8 @@ class Rank:
         os.environ["TORCH_NCCL_ASYNC_ERROR_HANDLING"] = "0" if os.environ.get("STOKER_RANK_STATE_DIR") else "3"
         # After an error, the watchdog waits four times this long before it ends the process.
         os.environ.setdefault("TORCH_NCCL_WAIT_TIMEOUT_DUMP_MILSEC", str(_WATCHDOG_MILLIS // 4))
+        # Its monitor thread would still end the process after 8 minutes.
+        os.environ.setdefault("TORCH_NCCL_HEARTBEAT_TIMEOUT_SEC", str(_WATCHDOG_MILLIS // 1000 + 60))
         warm._running_rank = self
         threading.Thread(target=self._obey, daemon=True).start()
         _hang.publish(self._index, partial(_hang.process_groups, plan.round[:8]))

@@ -30,6 +30,8 @@ RECORD_HEADER = struct.Struct("!QI")
 _KEPT_RECORDS = 4
 _KEPT_CHECKPOINTS = 2
 _FORMAT = 1
+_STALL_SECONDS = 40
+_COPY_BYTES = 64 << 20
 _STATE, _RECORDS, _INDEX = "state.pt", "generators.zip", "warm.json"
 
 
@@ -95,6 +97,8 @@ class Store:
         self.snapshots = Snapshots()
         self._records: dict[int, dict[int, bytes]] = {}
         self._saved: list[Path] = []
+        self._saving: threading.Thread | None = None
+        self._advanced_at = 0.0
         self._restored: dict[int, Path] = {}
         self._lock = threading.Lock()
         handlers: dict[str, Callable[..., Any]] = {"snapshot": self._send, "records": self._list, "keep": self._listen}
@@ -166,8 +170,33 @@ class Store:
 
         self.snapshots.add(snapshot, write, check)
 
-    def save(self, snapshot: list[int], records: dict[str, str]) -> None:
-        """Reports a snapshot as a checkpoint."""
+    def is_saving(self) -> bool:
+        return bool(self._saving and self._saving.is_alive())
+
+    def start_save(self, snapshot: list[int], records: dict[str, str]) -> None:
+        """Makes a snapshot a checkpoint, in a thread, because the disk may hang."""
+        self.await_save()
+        if not self.is_saving():
+            self._advanced_at = time.monotonic()
+            self._saving = threading.Thread(target=self._save, args=(snapshot, records), daemon=True)
+            self._saving.start()
+
+    def await_save(self) -> None:
+        """Waits as long as the save advances."""
+        while self._saving and self._saving.is_alive():
+            if time.monotonic() - self._advanced_at > _STALL_SECONDS:
+                log(f"goes on without a checkpoint: {worker.checkpoint_dir()} has not answered for {_STALL_SECONDS} s")
+                return
+            self._saving.join(POLL_SECONDS)
+
+    def _copy(self, source: Path, target: Path) -> None:
+        with source.open("rb") as old, target.open("wb") as new:
+            while new.write(old.read(_COPY_BYTES)):
+                new.flush()
+                os.fsync(new.fileno())  # Otherwise the page cache would hide a slow disk until the end.
+                self._advanced_at = time.monotonic()
+
+    def _save(self, snapshot: list[int], records: dict[str, str]) -> None:
         serial, step, _ = snapshot
         folder = worker.checkpoint_dir() / checkpoint_name(step)
         new = folder.with_suffix(f".{self.peer[0]}-{os.getpid()}.new")
@@ -178,7 +207,7 @@ class Store:
             try:
                 os.link(self.snapshots.path(snapshot), new / _STATE)
             except OSError:
-                shutil.copyfile(self.snapshots.path(snapshot), new / _STATE)
+                self._copy(self.snapshots.path(snapshot), new / _STATE)
             (new / _INDEX).write_text(json.dumps(index))
             with zipfile.ZipFile(new / _RECORDS, "w") as file:
                 for rank, record in records.items():

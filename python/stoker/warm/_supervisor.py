@@ -8,7 +8,6 @@ import os
 import signal
 import socket
 import sys
-import threading
 import time
 from collections.abc import Callable
 from dataclasses import asdict, replace
@@ -58,7 +57,6 @@ class Supervisor:
             self._entry.saved = self._store.snapshots.newest()[0]
         self._child: Child | None = None
         self._everyone: list[list[Any]] = []
-        self._saving: threading.Thread | None = None
         self._saved_at, self._noticed_at = time.monotonic(), 0.0
         self._signals: list[int] = []
         for number in (signal.SIGTERM, signal.SIGABRT, signal.SIGUSR1):
@@ -134,7 +132,8 @@ class Supervisor:
         snapshot = self._store.snapshots.newest()
         if snapshot[0] > self._entry.saved and not self._entry.refusal:
             if self._everyone:
-                self._store.save(snapshot, self._store.records(self._everyone, snapshot[0]))
+                self._store.start_save(snapshot, self._store.records(self._everyone, snapshot[0]))
+                self._store.await_save()
             time.sleep(_LINGER_SECONDS)
 
     def _exit_if_finished(self) -> None:
@@ -154,7 +153,8 @@ class Supervisor:
     def _save_waiting(self, plan: Plan) -> None:
         snapshot = self._entry.snapshot
         worker.should_save()
-        self._store.save(snapshot, self._store.records(plan.everyone, snapshot[0]))
+        self._store.start_save(snapshot, self._store.records(plan.everyone, snapshot[0]))
+        self._store.await_save()
         self._entry.saved, self._saved_at = snapshot[0], time.monotonic()
 
     def _enter_round(self, plan: Plan) -> bool:
@@ -208,7 +208,7 @@ class Supervisor:
         if "refusal" in child.reports:
             return False  # The script may save by itself.
         self._entry.stopping = worker.should_stop()
-        busy = self._asked or self._entry.stopping or self._saving and self._saving.is_alive()
+        busy = self._asked or self._entry.stopping or self._store.is_saving()
         if self._rank == 0 and "trained" in child.reports and not busy:
             interval = worker.checkpoint_interval() or _DEFAULT_SAVE_SECONDS
             if worker.should_save() or time.monotonic() - self._saved_at > interval:
@@ -226,8 +226,7 @@ class Supervisor:
             worker.refuse(problem)
             return
         self._store.snapshots.discard(snapshot[0] - 1)
-        self._saving = threading.Thread(target=self._store.save, args=(snapshot, records))
-        self._saving.start()
+        self._store.start_save(snapshot, records)
 
     def _end(self, child: Child) -> Outcome:
         """Lets the child write its state, and returns how its script ended."""
@@ -249,8 +248,7 @@ class Supervisor:
         self._keep_records(child)
         self._entry.needs_state |= "trained" in child.reports
         self._entry.refusal = child.reports.get("refusal", "")
-        if self._saving:
-            self._saving.join()
+        self._store.await_save()
         if not died or failed:
             return Outcome.FAILED if failed else Outcome.STOPPED
         # Gloo's threads may abort an interpreter that is exiting.
@@ -333,8 +331,7 @@ class Supervisor:
     def _exit(self, code: int) -> NoReturn:
         if self._child:
             self._child.kill()
-        if self._saving:
-            self._saving.join()
+        self._store.await_save()
         if self._now.host.member == self._now.gang.member:
             time.sleep(0.2)  # The coordinator's last replies are still being sent.
         sys.stdout.flush()

@@ -1,15 +1,25 @@
 """A Lightning script whose options come from the seed in DRAW."""
 
+import importlib
 import os
 import random
 from pathlib import Path
 
-import lightning
 import probe
 import torch
-from lightning.pytorch.callbacks import ModelCheckpoint
-from lightning.pytorch.loggers import CSVLogger, MLFlowLogger, TensorBoardLogger, WandbLogger
-from torch.utils.data import DataLoader
+from torch.utils.data import DataLoader, default_collate
+
+lightning = importlib.import_module("pytorch_lightning" if int(os.environ["DRAW"]) % 3 == 1 else "lightning.pytorch")
+loggers = lightning.loggers
+
+
+def load_data():
+    probe.reach("data")
+
+
+def collate(samples):
+    numbers, rows = default_collate(samples)
+    return numbers, rows + (torch.rand(8) + random.random() if noisy else 0)
 
 
 class Model(lightning.LightningModule):
@@ -17,13 +27,16 @@ class Model(lightning.LightningModule):
         super().__init__()
         self.net = probe.network()
 
+    def setup(self, stage):
+        load_data()
+
     def loss(self, name, rows):
         loss = (self.net(rows) - rows.cos()).square().mean()
         self.log(name, loss, sync_dist=not self.training)
         return loss
 
     def training_step(self, batch, _):
-        probe.batch(self.global_step, batch[0])
+        probe.batch(earlier + self.global_step, batch[0])
         return self.loss("loss", batch[1])
 
     def validation_step(self, batch, _):
@@ -45,25 +58,39 @@ options = {"accumulate_grad_batches": dice.choice([1, 2]), "val_check_interval":
 saves = dice.choice([{}, {"monitor": "validation", "save_top_k": 2}, {"every_n_train_steps": 4}, {"save_top_k": 0}])
 options |= dice.choice([{"max_steps": 12}, {"max_epochs": 2 * options["accumulate_grad_batches"]}])
 plateau = dice.random() < 0.4
-print(plateau, interval, shuffle, logs, options, saves, flush=True)
+noisy, checkpoints = dice.random() < 0.7, dice.random() < 0.7
+if probe.VARIANT == "twice":
+    checkpoints = os.environ["SAVES"] != "no"
+print(plateau, interval, shuffle, logs, options, saves, noisy, checkpoints, flush=True)
 
 probe.seed(0)
-model, data = Model(), [(n, torch.arange(n, n + 8).sin()) for n in range(12 * ranks)]
-logger = logs and CSVLogger("output", flush_logs_every_n_steps=1)
-if probe.VARIANT == "trackers":
-    logger = [TensorBoardLogger("output"), WandbLogger(), MLFlowLogger(tracking_uri=os.environ["MLFLOW_TRACKING_URI"])]
-trainer = lightning.Trainer(
-    accelerator="cpu",
-    strategy="ddp" if ranks > 1 else "auto",
-    num_nodes=ranks,
-    default_root_dir="output",
-    logger=logger,
-    log_every_n_steps=1,
-    enable_progress_bar=False,
-    callbacks=[ModelCheckpoint(**saves)],
-    **options,
-)
-trainer.fit(model, DataLoader(data, 2, shuffle=shuffle), DataLoader(data[:4], 2))
-trainer.strategy.barrier()
+data = [(n, torch.arange(n, n + 8).sin()) for n in range(12 * ranks)]
+models, scores, earlier = torch.nn.ModuleList(), [], 0
+for first in (True, False) if probe.VARIANT == "twice" else (False,):
+    logger = logs and loggers.CSVLogger("output", flush_logs_every_n_steps=1)
+    if probe.VARIANT == "trackers":
+        mlflow = loggers.MLFlowLogger(tracking_uri=os.environ["MLFLOW_TRACKING_URI"])
+        logger = [loggers.TensorBoardLogger("output"), loggers.WandbLogger(), mlflow]
+    callbacks = [lightning.callbacks.ModelCheckpoint(**saves)] if checkpoints else []
+    if first:
+        callbacks.append(lightning.callbacks.EarlyStopping("validation", stopping_threshold=100))
+    trainer = lightning.Trainer(
+        accelerator="cpu",
+        strategy="ddp" if ranks > 1 else "auto",
+        num_nodes=ranks,
+        default_root_dir="output",
+        logger=logger,
+        log_every_n_steps=1,
+        enable_progress_bar=False,
+        enable_checkpointing=checkpoints,
+        callbacks=callbacks,
+        **options,
+    )
+    models.append(Model())
+    trainer.fit(models[-1], DataLoader(data, 2, shuffle=shuffle, collate_fn=collate), DataLoader(data[:4], 2))
+    trainer.strategy.barrier()
+    scores += [float(trainer.callback_metrics["validation"])] * first
+    earlier += trainer.global_step
 files = sorted(str(file) for file in Path("output").rglob("*") if file.is_file())
-probe.end(model, files=files, rows=[len(Path(file).read_text().split()) for file in files if ".csv" in file])
+rows = [len(Path(file).read_text().split()) for file in files if ".csv" in file]
+probe.end(models, files=files, rows=rows, scores=scores)

@@ -8,7 +8,8 @@ from pathlib import Path
 import probe
 import torch
 from accelerate.state import AcceleratorState, DistributedType, PartialState
-from transformers import Trainer, TrainingArguments
+from transformers import Seq2SeqTrainer, Seq2SeqTrainingArguments, Trainer, TrainingArguments
+from transformers.trainer_utils import get_last_checkpoint
 
 
 class Net(torch.nn.Module):
@@ -18,13 +19,29 @@ class Net(torch.nn.Module):
 
     def forward(self, input_ids, labels):
         if self.training:
-            probe.batch(trainer.state.global_step, labels)
+            Path(trainer.args.output_dir, "log").touch()
+            probe.batch(earlier + trainer.state.global_step, labels)
         return {"loss": (self.net(input_ids) - input_ids.cos()).square().mean()}
 
 
 def collate(samples):
     numbers = torch.tensor([one["labels"] for one in samples])
-    return {"input_ids": (numbers[:, None] + torch.arange(8)).sin(), "labels": numbers}
+    noise = torch.rand(8) + random.random() if noisy else 0
+    return {"input_ids": (numbers[:, None] + torch.arange(8) + noise).sin(), "labels": numbers}
+
+
+class Subclass(Seq2SeqTrainer):
+    def train(self, resume_from_checkpoint=None):
+        return super().train(resume_from_checkpoint=resume_from_checkpoint)
+
+
+def last_checkpoint(arguments):
+    """Does what the example scripts of Transformers 4 do."""
+    if not os.path.isdir(arguments.output_dir) or getattr(arguments, "overwrite_output_dir", False):
+        return None
+    last = get_last_checkpoint(arguments.output_dir)
+    assert last or not os.listdir(arguments.output_dir) or not hasattr(arguments, "overwrite_output_dir")
+    return last
 
 
 def allow_fsdp_on_cpus():
@@ -50,11 +67,17 @@ if dice.random() < 0.5:
     has_strategies = hasattr(TrainingArguments, "train_sampling_strategy")
     options |= {"train_sampling_strategy": "group_by_length"} if has_strategies else {"group_by_length": True}
 folder = Path("output", dice.choice(["run", str(time.time() // 1) if ranks == 1 else "run"]))
-print(options, folder, flush=True)
+noisy, subclass, resumes = dice.random() < 0.7, dice.random() < 0.3, dice.random() < 0.5
+options["save_only_model"] = not resumes and dice.random() < 0.5
+if probe.VARIANT == "twice":
+    folder, resumes = Path("output/run"), False
+    options |= {"save_strategy": os.environ["SAVES"], "eval_strategy": "no", "load_best_model_at_end": False}
+    options["save_only_model"] = False
+print(options, folder, noisy, subclass, resumes, flush=True)
 
 probe.seed(0)
 data = [{"input_ids": [0] * (1 + n % 3), "labels": n} for n in range(12 * ranks)]
-fixed = {"use_cpu": True, "max_steps": 12, "per_device_train_batch_size": 2, "report_to": "none"}
+fixed = {"use_cpu": True, "per_device_train_batch_size": 2, "report_to": "none"}
 if probe.VARIANT == "trackers":
     fixed |= {"report_to": ["tensorboard", "wandb", "mlflow"], "logging_steps": 1}
 if ranks > 1:
@@ -62,10 +85,15 @@ if ranks > 1:
 if probe.VARIANT == "sharded":
     fixed |= {"fsdp": True, "fsdp_config": {"version": 2, "state_dict_type": "SHARDED_STATE_DICT"}}
     allow_fsdp_on_cpus()
-arguments = TrainingArguments(str(folder), learning_rate=0.05, disable_tqdm=True, **fixed, **options)
-trainer = Trainer(Net(), arguments, collate, data, data[:4])
-trainer.train()
-trainer.accelerator.wait_for_everyone()
+kind, settings = (Subclass, Seq2SeqTrainingArguments) if subclass else (Trainer, TrainingArguments)
+models, earlier = torch.nn.ModuleList(), 0
+for steps in (4, 12) if probe.VARIANT == "twice" else (12,):
+    arguments = settings(str(folder), learning_rate=0.05, disable_tqdm=True, max_steps=steps, **fixed, **options)
+    trainer = kind(Net(), arguments, collate, data, data[:4])
+    trainer.train(last_checkpoint(arguments) if resumes else None)
+    trainer.accelerator.wait_for_everyone()
+    models.append(trainer.model)
+    earlier += steps
 evaluations = [(one["step"], one["eval_loss"]) for one in trainer.state.log_history if "eval_loss" in one]
 files = [sorted(os.listdir(run)) for run in Path("output").iterdir() if os.listdir(run)]
-probe.end(trainer.model, evaluations=evaluations, files=files)
+probe.end(models, evaluations=evaluations, files=files)
