@@ -89,7 +89,7 @@ class ResumeTest(WarmGangTest):
             (file,) = folder.glob("checkpoint-*/optimizer.pt")
             file.write_bytes(b"x" * file.stat().st_size)
 
-        _, results = self.attempts("drawn_trainer", False, plain=True, workers=1, DRAW=0)
+        _, results = self.attempts("drawn_trainer", False, plain=True, workers=1, DRAW=13)
         self.fault(9, 0, "notice")
         self.assertEqual(self.attempts("drawn_trainer", between=damage, plain=True, workers=1)[1], results)
         self.assertIn("continues after step 8", self.read(min(self.peers)))
@@ -99,7 +99,7 @@ class ResumeTest(WarmGangTest):
             (file,) = folder.glob("*.ckpt")
             file.write_bytes(b"x" * file.stat().st_size)
 
-        _, results = self.attempts("drawn_lightning", False, plain=True, workers=1, DRAW=0)
+        _, results = self.attempts("drawn_lightning", False, plain=True, workers=1, DRAW=9)
         self.fault(9, 0, "notice")
         found = self.attempts("drawn_lightning", between=damage, plain=True, workers=1)[1]
         self.assertEqual(found[0]["weights"], results[0]["weights"])

@@ -14,7 +14,7 @@ try:
     import lightning
     import pytorch_lightning  # noqa: F401
     import torch
-    from transformers import GPT2LMHeadModel, Trainer  # noqa: F401 (imported once, before the forks)
+    from transformers import GPT2LMHeadModel, Seq2SeqTrainer, Trainer  # noqa: F401 (imported once, before the forks)
 except ImportError:
     raise unittest.SkipTest("needs PyTorch, Transformers and Lightning") from None
 

@@ -27,7 +27,7 @@ def install(lightning: Any) -> None:
     process = lightning.strategies.Strategy.process_dataloader
 
     @functools.wraps(fit)
-    def fit_and_resume(trainer: Any, model: Any, *arguments: Any, **options: Any) -> Any:
+    def fit_from_state(trainer: Any, model: Any, *arguments: Any, **options: Any) -> Any:
         finders = (lightning.callbacks.LearningRateFinder, lightning.callbacks.BatchSizeFinder)
         if _training.current or trainer.fast_dev_run or any(isinstance(one, finders) for one in trainer.callbacks):
             return fit(trainer, model, *arguments, **options)
@@ -59,7 +59,7 @@ def install(lightning: Any) -> None:
         loader, trainer = process(strategy, dataloader), strategy.lightning_module.trainer
         return next((hooks.follow(loader) for hooks in _hooks(trainer) if trainer.training), loader)
 
-    lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_and_resume, save_and_keep
+    lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_from_state, save_and_keep
     lightning.strategies.Strategy.process_dataloader = process_dataloader
 
 
