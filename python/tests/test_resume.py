@@ -127,6 +127,13 @@ class ResumeTest(WarmGangTest):
     def test_two_trainings_of_lightning(self):
         self.repeats_no_finished_training("drawn_lightning")
 
+    def test_a_training_that_its_script_has_stopped_is_not_taken_for_finished(self):
+        for script in ("drawn_trainer", "drawn_lightning"):
+            (self.folder / "pause-3").touch()
+            batches, _ = self.attempts(script, plain=True, workers=1, DRAW=2)
+            self.assertFalse((self.folder / "pause-3").exists())
+            self.assertEqual({batch[0] for batch in batches}, set(range(12)))
+
     def test_a_new_job_in_the_same_folder_starts_anew(self):
         for script in ("drawn_trainer", "drawn_lightning"):
             options = {"plain": True, "workers": 1, "VARIANT": "twice", "SAVES": "steps", "DRAW": 0}

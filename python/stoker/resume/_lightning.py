@@ -135,12 +135,12 @@ class _Hooks:
             trainer.callback_metrics.setdefault(name, value.to(module.device) if hasattr(value, "to") else value)
 
     def on_fit_end(self, trainer: Any, pl_module: Any) -> None:
-        self._finished = True
+        self._finished, complete = True, not trainer.should_stop or _lightning_run.stopped_early(trainer)
         if self._own:  # The state had every step.
             self._restore_metrics(trainer, pl_module)
             _end_restart(trainer)
             _random_states.restore(self._own["random"])
-        elif self._step >= 0 and not self._training.is_rescued():
+        elif self._step >= 0 and complete and not self._training.is_rescued():
             self._save(trainer)  # Otherwise a fault in the rest of the script would repeat the training.
 
     def on_train_batch_start(self, trainer: Any, pl_module: Any, batch: Any, batch_idx: int) -> None:
@@ -226,7 +226,7 @@ class _Hooks:
             "metrics": dict(trainer.callback_metrics),
             "random": _random_states.capture(),
             "loop": loop,
-            "stop": bool(trainer.should_stop),
+            "stop": _lightning_run.stopped_early(trainer),
         }
         folder = self._folder or training.new_folder(trainer.global_step)
         training.commit(trainer.global_step, folder, path, own, _lightning_run.best_files(trainer))

@@ -54,6 +54,12 @@ def best_files(trainer: Any) -> list[str]:
     return [one.best_model_path for one in _savers(trainer) if one.monitor and one.best_model_path]
 
 
+def stopped_early(trainer: Any) -> bool:
+    """A script may also stop before a time limit, or on a signal, and expect its next start to go on."""
+    states = [one.state_dict() for one in trainer.early_stopping_callbacks]
+    return bool(trainer.should_stop) and any(one.get("stopped_epoch") or one.get("stopping_reason") for one in states)
+
+
 def continue_run(trainer: Any, run: dict[str, Any]) -> None:
     for index, saver in enumerate(_savers(trainer)[: len(run.get("savers", ()))]):
         saver.dirpath = local(run["savers"][index][1])

@@ -10,7 +10,8 @@ from typing import Any
 
 import torch
 from torch.utils.data import IterableDataset
-from transformers.trainer_callback import TrainerCallback
+from transformers.trainer_callback import EarlyStoppingCallback, TrainerCallback
+from transformers.training_args import TrainingArguments
 
 from .. import _random_states
 from . import _trackers, _training
@@ -45,8 +46,8 @@ def install(module: Any) -> None:
             callback.remove()
 
     module.Trainer.train = train
-    if hasattr(module.TrainingArguments, "overwrite_output_dir"):
-        _accept_own_folder(module.TrainingArguments)
+    if hasattr(TrainingArguments, "overwrite_output_dir"):
+        _accept_own_folder(TrainingArguments)
     if hasattr(module, "skip_first_batches"):
         module.skip_first_batches = functools.partial(_skip_in_same_epoch, module.skip_first_batches)
 
@@ -237,7 +238,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         if state.best_model_checkpoint and folder in Path(state.best_model_checkpoint).parents:
             state.best_model_checkpoint = self._best
         best = state.best_model_checkpoint
-        own = self._extras() | {"best": best and portable(best), "finished": control.should_training_stop}
+        own = self._extras() | {"best": best and portable(best), "finished": self._is_complete(state, control)}
         own |= {"read": self._reads.last_read, "random": _random_states.capture()}
         training.commit(state.global_step, folder, save, own, [best] if best else [])
         self._has_end = control.should_training_stop
@@ -248,6 +249,12 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
                 if getattr(board, "tb_writer", None):
                     board.tb_writer.flush()
             requeue()
+
+    def _is_complete(self, state: Any, control: Any) -> bool:
+        """A script may also stop before a time limit, or on a signal, and expect its next start to go on."""
+        stoppers = [one for one in self._callbacks() if isinstance(one, EarlyStoppingCallback)]
+        early = any(one.early_stopping_patience_counter >= one.early_stopping_patience for one in stoppers)
+        return bool(control.should_training_stop and (early or state.global_step >= state.max_steps))
 
     def _extras(self) -> dict[str, Any]:
         callbacks: dict[str, list[Any]] = {}

@@ -14,6 +14,7 @@ RANK = int(os.environ.get("RANK", 0))
 EPOCHS = int(os.environ.get("EPOCHS", 2))
 WIDTH = int(os.environ.get("WIDTH", 16))
 VARIANT = os.environ.get("VARIANT", "")
+PAUSED = False
 
 
 def note(kind, **fields):
@@ -48,12 +49,23 @@ def batch(step, samples):
     time.sleep(float(os.environ.get(f"PAUSE_{RANK}", os.environ.get("PAUSE", 0))))
 
 
+def pauses(step):
+    """Returns whether the script is to stop its training, as before a time limit. Then it asks for another attempt."""
+    global PAUSED
+    if os.path.exists(name := f"pause-{step}"):
+        os.remove(name)
+        PAUSED = True
+    return PAUSED
+
+
 def seed(number):
     for function in (torch.manual_seed, random.seed, numpy.random.seed):
         function(number)
 
 
 def end(model, **fields):
+    if PAUSED:
+        raise SystemExit(75)
     reach("end")
     shards = [one.to_local() if hasattr(one, "to_local") else one for one in model.parameters()]
     weights = b"".join(one.detach().float().numpy().tobytes() for one in shards)

@@ -37,6 +37,7 @@ class Model(lightning.LightningModule):
 
     def training_step(self, batch, _):
         probe.batch(earlier + self.global_step, batch[0])
+        self.trainer.should_stop |= probe.pauses(self.global_step)
         return self.loss("loss", batch[1])
 
     def validation_step(self, batch, _):

@@ -21,6 +21,7 @@ class Net(torch.nn.Module):
         if self.training:
             Path(trainer.args.output_dir, "log").touch()
             probe.batch(earlier + trainer.state.global_step, labels)
+            trainer.control.should_training_stop |= probe.pauses(trainer.state.global_step)
         return {"loss": (self.net(input_ids) - input_ids.cos()).square().mean()}
 
 
