@@ -38,7 +38,7 @@ class JobScreen extends Part {
   constructor() {
     super();
     new Watch(this, live, 'job', 'cluster');
-    this.once = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}`, signal));
+    this.once = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}`, signal), 5_000);
     this.why = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}/why`, signal), 2_000);
     this.past = new Fresh(this, async (signal) => (await get(`/api/v1/jobs/${this.jobId}/events?limit=200`, signal)).items.reverse(), 2_000);
   }
@@ -71,6 +71,8 @@ class JobScreen extends Part {
         : html`<div class="empty">Reading job ${this.jobId}…</div>`;
     }
     const { status } = job;
+    // The stream does not report each step, so the unsaved work comes from the last poll.
+    const protection = isLive(status.state) && this.once.value?.status.protection;
     const workers = presentWorkers(status.workers);
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
     // Keyed, so that no part keeps the state of the job before.
@@ -81,9 +83,9 @@ class JobScreen extends Part {
           ${this.summary(job)}
           ${replacementsPanel(status.attempts)}
           ${ran ? html`<job-use .job=${job}></job-use>` : ''}
-          ${status.protection ? html`<section class="panel"><header><h2>Protection: ${status.protection.level}</h2></header><div class="body">
-            <p>${status.protection.reason}</p>
-            <p class="muted">Unsaved: ${status.protection.unsavedSteps === null ? '' : `${plural(status.protection.unsavedSteps, 'step')}, `}${duration(status.protection.unsavedSeconds)}</p></div></section>` : ''}
+          ${protection ? html`<section class="panel"><header><h2>Protection: ${protection.level}</h2></header><div class="body">
+            <p>${protection.reason}</p>
+            <p class="muted">Unsaved: ${protection.unsavedSteps === null ? '' : `${plural(protection.unsavedSteps, 'step')}, `}${duration(protection.unsavedSeconds)}</p></div></section>` : ''}
           ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
           ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
