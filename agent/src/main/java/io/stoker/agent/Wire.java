@@ -88,6 +88,7 @@ final class Wire {
             case Message.Hello hello -> {
                 progress.repeat();
                 vitals.repeat();
+                vitals.use().repeat();
                 out.setRegister(register(hello, speaker));
             }
             case Message.Heartbeat heartbeat ->

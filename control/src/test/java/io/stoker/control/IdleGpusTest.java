@@ -73,6 +73,21 @@ class IdleGpusTest extends RulesCluster {
     }
 
     @Test
+    void aNewActionNeedsANewWarning() {
+        rule(IdleAction.WARN);
+        long id = submit(job(2, 4));
+        submit(job(1, 1));
+        idle(0, 1);
+        minutes(30);
+        rule(IdleAction.CANCEL);
+        minutes(4);
+        assertThat(isWarned(id)).isTrue();
+        assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
+        minutes(2);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.CANCELLED);
+    }
+
+    @Test
     void oneBusyOrUnheardWorkerKeepsTheJob() {
         rule(IdleAction.CANCEL);
         long id = submit(job(2, 4));

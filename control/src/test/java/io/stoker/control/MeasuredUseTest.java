@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.GpuRequestBuilder;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
@@ -116,5 +117,20 @@ class MeasuredUseTest extends RulesCluster {
         t.ask(new Command.RegisterNode(t.now, node, "one", List.of()));
         assertThat(Long.bitCount(held(submit(on("shared", job(1, gpus)))).gpuMask() & 3))
                 .isEqualTo(taken);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {250, 1_000})
+    void anotherNodeComesBeforeAnOutsidersGpu(int milli) {
+        NodeSpec node =
+                t.state().node(0).spec().toBuilder()
+                        .name("shared")
+                        .labels(new TreeMap<>(Map.of(NodeHardware.OUTSIDERS, "3")))
+                        .build();
+        t.ask(new Command.RegisterNode(t.now, node, "one", List.of()));
+        submit(on("shared", job(1, 3)));
+        WorkerRequest one = WorkerRequest.gpus(1);
+        long id = submit(job(1, 1).withWorker(one.withGpus(GpuRequestBuilder.builder(one.gpus()).milliEach(milli).build())));
+        assertThat(nodesOf(id)).hasSize(1).doesNotContain(2);
     }
 }

@@ -5,7 +5,9 @@ import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.process.WorkerAccess;
 import io.stoker.agent.use.GpuMeters;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -24,6 +26,7 @@ final class IdleWatch {
     private final Consumer<WorkerKey> end;
     private final Map<WorkerKey, Long> usedAt = new ConcurrentHashMap<>();
     private final Map<WorkerKey, Sample> samples = new HashMap<>();
+    private final Set<WorkerKey> doubted = new HashSet<>();
 
     private record Sample(long at, long cpuTicks) {}
 
@@ -44,6 +47,7 @@ final class IdleWatch {
         limits.keySet().removeIf(key -> !workers.runsProgram(key));
         workers.attachments().timedOut().retainAll(limits.keySet());
         usedAt.keySet().retainAll(limits.keySet());
+        doubted.retainAll(limits.keySet());
         samples.keySet().retainAll(limits.keySet());
         limits.forEach(this::look);
     }
@@ -63,9 +67,13 @@ final class IdleWatch {
                 || (ticks - before.cpuTicks()) * MILLIS_PER_BUSY_TICK > now - before.at()) {
             usedAt.put(key, now);
         }
-        if (now - usedAt.getOrDefault(key, now) < limitMillis
-                || meters.measures(key) && !meters.idleFor(limitMillis).containsKey(key)) {
+        if (now - usedAt.getOrDefault(key, now) < limitMillis) {
             workers.attachments().timedOut().remove(key);
+        } else if (meters.measures(key) && !meters.idleFor(limitMillis).containsKey(key)) {
+            workers.attachments().timedOut().remove(key);
+            meters.doubt(key)
+                    .filter(_ -> doubted.add(key))
+                    .ifPresent(why -> workers.explain(key, "idleTimeout does not stop the job: " + why));
         } else if (workers.attachments().hasPeers(key)) {
             if (workers.attachments().timedOut().add(key)) {
                 workers.explain(

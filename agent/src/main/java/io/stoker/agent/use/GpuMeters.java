@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Scanner;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -140,6 +141,12 @@ public final class GpuMeters {
 
     public synchronized boolean measures(WorkerKey key) {
         return running.containsKey(key);
+    }
+
+    /// {@return why it is unknown whether a worker uses its GPUs}
+    public synchronized Optional<String> doubt(WorkerKey key) {
+        return Optional.ofNullable(running.get(key))
+                .flatMap(meter -> meter.doubt(clock.getAsLong(), staleMillis));
     }
 
     /// {@return whether one of these was adopted without a record of its GPUs}

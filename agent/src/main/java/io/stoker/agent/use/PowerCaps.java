@@ -42,6 +42,7 @@ public final class PowerCaps {
 
     private final Map<Integer, Long> hotAt = new HashMap<>();
     private final Set<WorkerKey> told = new HashSet<>();
+    private final Set<WorkerKey> toldLowered = new HashSet<>();
     private volatile List<Finding> findings = List.of();
 
     /// @param log adds a line to a worker's log; false while the worker is still starting
@@ -75,6 +76,7 @@ public final class PowerCaps {
                         .filter(_ -> held.share() == WorkerMeter.Share.WHOLE)
                         .forEach(gpu -> holders.put(gpu, Map.entry(key, held.watts()))));
         told.retainAll(holdings.keySet());
+        toldLowered.retainAll(holdings.keySet());
         var problems = new ArrayList<Finding>();
         List<GpuSpec> specs = gpus.specs();
         for (int gpu = 0; gpu < specs.size(); gpu++) {
@@ -82,12 +84,9 @@ public final class PowerCaps {
             GpuReading reading = WorkerMeter.at(readings, gpu);
             boolean caps = config.caps() && holder != null;
             int watts = holder == null ? 0 : holder.getValue();
+            Optional<String> lowered = caps ? lowered(now, reading, carbon) : Optional.empty();
             Optional<String> problem =
-                    limit(
-                            gpu,
-                            specs.get(gpu).uuid(),
-                            caps ? watts : 0,
-                            caps && isLowered(now, reading, carbon));
+                    limit(gpu, specs.get(gpu).uuid(), caps ? watts : 0, lowered.isPresent());
             if (problem.isPresent()) {
                 problems.add(
                         new Finding(
@@ -96,39 +95,53 @@ public final class PowerCaps {
                                 Finding.Kind.CONFIGURATION,
                                 "its power limit cannot be set: " + problem.get()));
             }
-            if (holder != null && watts > 0) {
-                explain(holder.getKey(), watts, reading, problem);
+            if (holder != null && (problem.isPresent() || !config.caps())) {
+                unenforced(holder.getKey(), watts, reading, problem.orElse("this node's agent has no powerCaps"));
+            } else if (holder != null && lowered.isPresent()) {
+                tell(
+                        toldLowered,
+                        holder.getKey(),
+                        "GPU %d gets at most %d %% of its power while %s"
+                                .formatted(gpu, Math.round(100 * LOWERED_RATIO), lowered.get()));
             }
         }
+        holdings.forEach((key, held) ->
+                held.gpus()
+                        .filter(_ -> held.share() != WorkerMeter.Share.WHOLE)
+                        .forEach(gpu -> unenforced(key, held.watts(), WorkerMeter.at(readings, gpu), "only whole GPUs get a limit")));
         findings = List.copyOf(problems);
     }
 
-    private void explain(WorkerKey key, int watts, GpuReading reading, Optional<String> problem) {
-        if ((problem.isPresent() || !config.caps())
-                && reading.powerWatts() > TOLERATED_RATIO * watts
-                && !told.contains(key)) {
-            String line =
+    private void unenforced(WorkerKey key, int watts, GpuReading reading, String why) {
+        if (watts > 0 && reading.powerWatts() > TOLERATED_RATIO * watts) {
+            tell(
+                    told,
+                    key,
                     "GPU %d draws %d W, and the job's power of %d W is not enforced: %s"
-                            .formatted(
-                                    reading.index(),
-                                    Math.round(reading.powerWatts()),
-                                    watts,
-                                    problem.orElse("this node's agent has no powerCaps"));
-            if (log.test(key, line)) {
-                told.add(key);
-            }
+                            .formatted(reading.index(), Math.round(reading.powerWatts()), watts, why));
         }
     }
 
-    private boolean isLowered(long now, GpuReading reading, double carbon) {
+    private void tell(Set<WorkerKey> once, WorkerKey key, String line) {
+        if (!once.contains(key) && log.test(key, line)) {
+            once.add(key);
+        }
+    }
+
+    /// {@return why the GPU's limit is to be lower}
+    private Optional<String> lowered(long now, GpuReading reading, double carbon) {
         if (config.celsius() > 0 && reading.temperatureCelsius() > config.celsius()) {
             hotAt.put(reading.index(), now);
         } else if (reading.temperatureCelsius() <= config.celsius() - COOLER_CELSIUS) {
             hotAt.computeIfPresent(
                     reading.index(), (_, at) -> now - at < MIN_LOWERED_MILLIS ? at : null);
         }
-        return hotAt.containsKey(reading.index())
-                || config.carbon() > 0 && carbon > config.carbon();
+        if (hotAt.containsKey(reading.index())) {
+            return Optional.of("it is hot (powerCapCelsius: %d)".formatted(config.celsius()));
+        }
+        return config.carbon() > 0 && carbon > config.carbon()
+                ? Optional.of("the carbon intensity is high (powerCapCarbon: %d)".formatted(config.carbon()))
+                : Optional.empty();
     }
 
     /// {@return why the GPU does not have the limit} It never exceeds the operator's own.

@@ -47,10 +47,9 @@ public final class UseReports implements AutoCloseable {
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("stoker-gpu-use").factory());
     private final AtomicBoolean sampling = new AtomicBoolean();
-    private final Set<WorkerKey> warned = ConcurrentHashMap.newKeySet();
+    private final Map<WorkerKey, Long> warnedAt = new ConcurrentHashMap<>();
     private volatile double carbon;
     private long totalsAt;
-    private long saveAt;
 
     public UseReports(
             Gpus gpus,
@@ -127,20 +126,22 @@ public final class UseReports implements AutoCloseable {
 
     /// Takes new readings, unless the last ones are still being taken.
     public void sampled(List<GpuReading> readings) {
-        if (readings.stream().anyMatch(GpuReading::available)
-                && sampling.compareAndSet(false, true)) {
+        if (sampling.compareAndSet(false, true)) {
             later(() -> sample(readings)).thenRun(() -> sampling.set(false));
         }
     }
 
     private void sample(List<GpuReading> readings) {
-        long now = LeaseGuard.now();
         meters.sample(readings, processes.access()::runsProgram);
-        caps.apply(now, meters, readings, carbon);
-        if (now >= saveAt) {
-            saveAt = now + TOTALS_MILLIS;
-            meters.save();
+        meters.save();
+        if (readings.stream().anyMatch(GpuReading::available)) {
+            caps.apply(LeaseGuard.now(), meters, readings, carbon);
         }
+    }
+
+    /// Has the next heartbeat carry the totals, for a new leader. Only the agent's loop calls it.
+    public void repeat() {
+        totalsAt = 0;
     }
 
     /// Only the agent's loop calls it.
@@ -152,7 +153,7 @@ public final class UseReports implements AutoCloseable {
         }
         Map<WorkerKey, Long> idle = meters.idleFor(MIN_IDLE_MILLIS);
         Set<WorkerKey> timedOut = processes.access().attachments().timedOut();
-        warned.retainAll(idle.keySet());
+        warnedAt.keySet().retainAll(idle.keySet());
         Stream.concat(idle.keySet().stream(), timedOut.stream())
                 .distinct()
                 .forEach(key ->
@@ -161,7 +162,7 @@ public final class UseReports implements AutoCloseable {
                                 .setGpuMillis(now - idle.getOrDefault(key, now))
                                 .setPeriod(idle.getOrDefault(key, 0L))
                                 .setTimedOut(timedOut.contains(key))
-                                .setWarned(warned.contains(key))
+                                .setWarnedAt(warnedAt.getOrDefault(key, 0L))
                                 .getWorkerBuilder()
                                 .setJobId(key.jobId())
                                 .setEpoch(key.epoch())
@@ -172,7 +173,8 @@ public final class UseReports implements AutoCloseable {
     public void heard(HeartbeatSeen answer) {
         carbon = answer.getCarbon();
         for (var notice : answer.getIdleList()) {
-            if (warned.add(key(notice.getWorker()))) {
+            Long before = warnedAt.put(key(notice.getWorker()), notice.getWarnedAt());
+            if (before == null || before != notice.getWarnedAt()) {
                 later(() ->
                         processes
                                 .access()

@@ -4,7 +4,10 @@ import io.stoker.agent.gpu.GpuReading;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.measure.MeasuredUse;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Scanner;
 import java.util.stream.IntStream;
 
@@ -12,9 +15,6 @@ import java.util.stream.IntStream;
 final class WorkerMeter {
     static final long NOT_IDLE = Long.MAX_VALUE;
     private static final double IDLE_RATIO = 0.01;
-
-    /// A counter that rises faster has been replaced, or is wrong.
-    private static final double MAX_WATTS = 10_000;
 
     /// A reading is of a whole GPU, so it cannot be divided among workers.
     enum Share {
@@ -32,6 +32,7 @@ final class WorkerMeter {
     }
 
     final Holding held;
+    private final Map<Integer, EnergyCounter> energy = new HashMap<>();
     private long gpuTime;
     private long idleGpuTime;
     private double joules;
@@ -62,7 +63,7 @@ final class WorkerMeter {
             if (held.share() == Share.WHOLE) {
                 gpuTime += known ? GpuRequest.WHOLE_MILLI * millis : 0;
                 idleGpuTime += idle ? GpuRequest.WHOLE_MILLI * millis : 0;
-                joules += joules(at(last, gpu), reading, millis, fresh);
+                joules += energy.computeIfAbsent(gpu, _ -> new EnergyCounter()).add(now, reading, fresh ? millis : 0);
             }
         }
         idleSince = allIdle ? Math.min(idleSince, now) : NOT_IDLE;
@@ -81,13 +82,19 @@ final class WorkerMeter {
                 : GpuReading.absent(gpu);
     }
 
-    /// By the driver's counter; by the power where that is missing or was reset.
-    private static double joules(GpuReading before, GpuReading now, long millis, boolean fresh) {
-        long counted = now.energyMillijoules() - before.energyMillijoules();
-        if (before.energyMillijoules() > 0 && counted > 0 && counted <= MAX_WATTS * millis) {
-            return counted / 1e3;
+    /// {@return why it is unknown whether the worker uses its GPUs}
+    Optional<String> doubt(long now, long staleMillis) {
+        double load =
+                held.gpus().mapToDouble(gpu -> at(last, gpu).utilizationRatio()).max().orElse(0);
+        if (held.share() == Share.MIG) {
+            return Optional.of("the load of a MIG slice cannot be measured");
         }
-        return fresh && now.powerWatts() > 0 ? now.powerWatts() * millis / 1e3 : 0;
+        if (now - sampledAt > staleMillis || !(load >= 0)) {
+            return Optional.of("the driver reports no load for its GPUs");
+        }
+        return held.share() == Share.PART && load >= IDLE_RATIO
+                ? Optional.of("its shared GPU has load, which may be its own")
+                : Optional.empty();
     }
 
     long idleSince(long now, long staleMillis) {

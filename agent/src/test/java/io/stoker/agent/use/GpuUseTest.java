@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,23 @@ class GpuUseTest {
         next.end(KEY);
         assertThat(next.finalTotal(KEY))
                 .isEqualTo(new MeasuredUse(9_000_000, 7_000_000, 200 + 900 + 200 + 200 + 100));
+    }
+
+    @Test
+    void aCounterThatPausesOrIsMissingCountsOnce() {
+        GpuMeters meters = started(1_000, 0, 0);
+        for (long millijoules : new long[] {1_000, 1_000, 1_000, 901_000, -1, 1_501_000}) {
+            sample(meters, 2_000, 1, millijoules);
+        }
+        assertThat(meters.totals().getFirst().use().joules()).isEqualTo(200 + 1_500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000,0,NaN,no load", "250,0,1,shared GPU", "250,3,0,MIG", "1000,0,1,", "250,0,0,"})
+    void aDoubtHasAReason(int milli, int slices, double load, @Nullable String reason) {
+        GpuMeters meters = started(milli, slices, 0);
+        sample(meters, 2_000, load, -1);
+        assertThat(meters.doubt(KEY).orElse("none")).contains(reason == null ? "none" : reason);
     }
 
     @Test
@@ -125,6 +143,7 @@ class GpuUseTest {
                 caps.apply(now, meters, reading(1, row[0], 400, -1), row[1]);
                 assertThat(watts(gpus)).isEqualTo(row[2]);
             }
+            assertThat(log).singleElement().asString().contains("70 %", "powerCapCelsius: 80");
         }
     }
 
@@ -142,6 +161,17 @@ class GpuUseTest {
                 caps.apply(now, meters, reading(1, 40, 700, -1), 0);
             }
             assertThat(log).singleElement().asString().contains("250 W is not enforced");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "3"})
+    void aPartOfAGpuGetsNoLimitAndSaysSo(int slices) throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            caps(gpus, new PowerConfig(true, 80, 0))
+                    .apply(0, started(250, slices, 250), reading(1, 90, 700, -1), 0);
+            assertThat(watts(gpus)).isEqualTo(700);
+            assertThat(log).singleElement().asString().contains("not enforced: only whole GPUs");
         }
     }
 

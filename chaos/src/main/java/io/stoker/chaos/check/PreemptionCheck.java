@@ -1,5 +1,8 @@
 package io.stoker.chaos.check;
 
+import io.stoker.control.state.Attempt;
+import io.stoker.control.idle.IdleWorker;
+import io.stoker.model.RunningWorker;
 import io.stoker.chaos.Violation;
 import io.stoker.chaos.oracle.ProgressOracle;
 import io.stoker.control.Effect;
@@ -30,7 +33,7 @@ final class PreemptionCheck implements Check {
     /// When victims were stopped, by the job that they made room for.
     private final Map<Long, Long> clearedAt = new TreeMap<>();
 
-    private final Map<Integer, List<Long>> idleOn = new TreeMap<>();
+    private final Map<Integer, List<RunningWorker>> idleOn = new TreeMap<>();
     private final Set<Long> promised = new TreeSet<>();
     private final Set<Long> excused = new TreeSet<>();
     private final List<Event.ClaimDropped> dropped = new ArrayList<>();
@@ -40,9 +43,7 @@ final class PreemptionCheck implements Check {
         if (effect instanceof Effect.Recorded result && result.refused().isEmpty()) {
             for (Eviction eviction : result.plan().evictions()) {
                 clearedAt.putIfAbsent(eviction.forJobId(), now);
-                if (eviction.why() == Eviction.Why.IDLE
-                        && idleOn.values().stream()
-                                .noneMatch(epochs -> epochs.contains(eviction.epoch()))) {
+                if (eviction.why() == Eviction.Why.IDLE && hasBusyWorker(eviction, state)) {
                     throw new Violation("busy-job-stopped-as-idle: job " + eviction.jobId());
                 }
                 if (state.jobs().get(eviction.forJobId()) instanceof Job job
@@ -54,12 +55,20 @@ final class PreemptionCheck implements Check {
         }
     }
 
+    private boolean hasBusyWorker(Eviction eviction, ClusterState state) {
+        return state.jobs().get(eviction.jobId()) instanceof Job job
+                && job.attemptOf(eviction.epoch()) instanceof Attempt attempt
+                && attempt.workers().stream()
+                        .filter(one -> !one.spare() && !one.left() && !one.exited() && one.allocation().gpuMask() != 0)
+                        .anyMatch(one -> !idleOn.getOrDefault(one.allocation().nodeId(), List.of()).contains(one.key()));
+    }
+
     @Override
     public void input(long now, Input input, ClusterState state) {
         if (input instanceof Input.WorkersIdle idle) {
             idleOn.put(
                     idle.nodeId(),
-                    idle.workers().stream().map(one -> one.worker().epoch()).toList());
+                    idle.workers().stream().map(IdleWorker::worker).toList());
         }
         // Judged after the entry, whose later events may explain the drop.
         for (Event.ClaimDropped drop : dropped) {

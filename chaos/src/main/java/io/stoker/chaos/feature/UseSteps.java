@@ -12,12 +12,13 @@ import java.util.List;
 
 /// What agents measure of running workers.
 record UseSteps(Client client) {
-    /// The GPUs of every nth job are idle for some seconds.
+    /// The GPUs of every nth job are idle for some seconds. Every third job keeps one worker busy.
     void idle(int nth, int seconds) {
         for (Node node : List.copyOf(client.state().nodes())) {
             List<RunningWorker> idle =
                     node.holders().stream()
                             .filter(one -> one.job().id() % nth == 0)
+.filter(one -> one.rank() != 1 || one.job().id() % 3 != 1)
                             .map(Worker::key)
                             .toList();
             client.cluster()

@@ -110,6 +110,7 @@ public final class UseDecisions {
         return IdleRule.of(job.spec(), state.queues()::get)
                 .filter(rule ->
                         rule.action() != IdleAction.WARN
+                                && rule.hasWarned(job.spec())
                                 && job.liveAttempt() instanceof Attempt live
                                 && warnedAt > live.placedAt()
                                 && now >= warnedAt + rule.noticeMillis());

@@ -197,6 +197,7 @@ public final class IdleLoop implements Loop, SchedulingLoop.Urgent {
         long warnedAt = IdleRule.warnedAt(job.spec());
         if (warnedAt != 0
                 && (rule == null
+                        || !rule.hasWarned(job.spec())
                         || since > warnedAt
                         || now - since < rule.millis() - BATCH_MILLIS)) {
             // A new leader keeps the warning until it has heard all nodes.

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param millis how long all its GPUs are idle before the job is warned
 public record IdleRule(String queue, long millis, IdleAction action) {
-    /// When the job was warned. A stopped job keeps it until its next start, and cannot preempt
-    /// meanwhile.
+    /// When the job was warned, and of which action: `1700000000000:cancel`. A stopped job keeps it
+    /// until its next start, and cannot preempt meanwhile.
     public static final String LABEL = "stoker/idle-warned-at";
 
     private static final long MAX_NOTICE_MILLIS = 300_000;
@@ -32,12 +32,25 @@ public record IdleRule(String queue, long millis, IdleAction action) {
     /// {@return when the job was warned; 0 if it is not}
     public static long warnedAt(JobSpec job) {
         String text = job.labels().isEmpty() ? null : job.labels().get(LABEL);
-        return text != null && text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+        return text != null && text.matches("[0-9]{1,18}:[a-z]+")
+                ? Long.parseLong(text.substring(0, text.indexOf(':')))
+                : 0;
     }
 
-    public static JobSpec withWarnedAt(JobSpec job, long at) {
+    /// {@return whether the job's warning names this rule's action}
+    public boolean hasWarned(JobSpec job) {
+        return job.labels().getOrDefault(LABEL, "").endsWith(":" + action.word());
+    }
+
+    public JobSpec withWarning(JobSpec job, long at) {
         var labels = new TreeMap<>(job.labels());
-        labels.compute(LABEL, (_, _) -> at == 0 ? null : Long.toString(at));
+        labels.put(LABEL, at + ":" + action.word());
+        return job.withLabels(labels);
+    }
+
+    public static JobSpec withoutWarning(JobSpec job) {
+        var labels = new TreeMap<>(job.labels());
+        labels.remove(LABEL);
         return job.withLabels(labels);
     }
 

@@ -99,7 +99,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
         this.reports = new WorkerReports(shell, protocol, peer);
         this.news = new NodeNews(shell);
-        this.use = new NodeUse(shell);
+        this.use = new NodeUse(shell, heartbeatMillis);
         this.tests = new NodeTestWire(shell);
         this.stream = new OutboundStream(toAgent);
         this.heartbeatMillis = heartbeatMillis;

@@ -9,6 +9,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.UseCommand;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.feature.IdleRule;
 import io.stoker.model.measure.WorkerTotal;
 import io.stoker.protocol.UseCodec;
 import io.stoker.protocol.WordsCodec;
@@ -19,6 +20,8 @@ import io.stoker.protocol.proto.WorkerUse;
 import io.stoker.server.cost.MeasuredTotals;
 import io.stoker.server.shell.LiveShell;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the measured use in a node's heartbeats, and answers with what follows for its workers.
@@ -26,15 +29,21 @@ final class NodeUse {
     private static final long BOOKING_MILLIS = 3_600_000;
 
     private final LiveShell shell;
+    private final long staleMillis;
     private @Nullable List<WorkerIdle> told;
     private long bookAt;
+    private long heardAt;
+    private boolean expiring;
 
-    NodeUse(LiveShell shell) {
+    NodeUse(LiveShell shell, long heartbeatMillis) {
         this.shell = shell;
+        this.staleMillis = Math.max(5_000, 3 * heartbeatMillis);
     }
 
     synchronized void hear(int nodeId, Heartbeat message, HeartbeatSeen.Builder answer) {
-        if (message.getTotalsCount() > 0) {
+        heardAt = shell.now();
+        // Below that level totals are never booked, and would vanish at a worker's end.
+        if (message.getTotalsCount() > 0 && shell.views().has(ClusterFeature.MEASURED_USE)) {
             shell.viewStore()
                     .totals(
                             nodeId,
@@ -69,7 +78,7 @@ final class NodeUse {
     private void idle(int nodeId, List<WorkerIdle> workers, HeartbeatSeen.Builder answer) {
         List<WorkerIdle> timeless =
                 workers.stream()
-                        .map(one -> one.toBuilder().clearGpuMillis().clearWarned().build())
+                        .map(one -> one.toBuilder().clearGpuMillis().clearWarnedAt().build())
                         .toList();
         if (!timeless.equals(told)) {
             told = timeless;
@@ -84,14 +93,34 @@ final class NodeUse {
                                                     one.getTimedOut()))
                                     .toList()));
         }
-        for (WorkerIdle one : workers) {
-            if (!one.getWarned()) {
-                shell.views()
-                        .job(one.getWorker().getJobId())
-                        .flatMap(job -> MeasuredTotals.idleWarning(job, shell.views()))
-                        .ifPresent(text ->
-                                answer.addIdleBuilder().setWorker(one.getWorker()).setText(text));
-            }
+        workers.forEach(one -> notice(one, answer));
+        if (!workers.isEmpty() && !expiring) {
+            expire(nodeId);
+        }
+    }
+
+    /// Withdraws the report of a node that has fallen silent. It may be suspected much later.
+    private synchronized void expire(int nodeId) {
+        long leftMillis = heardAt + staleMillis - shell.now();
+        expiring = leftMillis > 0 && told != null && !told.isEmpty();
+        if (expiring) {
+            CompletableFuture.delayedExecutor(leftMillis, TimeUnit.MILLISECONDS)
+                    .execute(() -> expire(nodeId));
+        } else if (leftMillis <= 0 && shell.views().lastHeardAt(nodeId) <= heardAt) {
+            told = null;
+            shell.tell(new Input.WorkersIdle(nodeId, List.of()));
+        }
+    }
+
+    private void notice(WorkerIdle worker, HeartbeatSeen.Builder answer) {
+        JobImage job = shell.views().job(worker.getWorker().getJobId()).orElse(null);
+        if (job != null && IdleRule.warnedAt(job.spec()) != worker.getWarnedAt()) {
+            MeasuredTotals.idleWarning(job, shell.views())
+                    .ifPresent(text ->
+                            answer.addIdleBuilder()
+                                    .setWorker(worker.getWorker())
+                                    .setText(text)
+                                    .setWarnedAt(IdleRule.warnedAt(job.spec())));
         }
     }
 

@@ -57,6 +57,7 @@ public final class MeasuredTotals {
                                                 .filter(one -> one.name().equals(name))
                                                 .findAny()
                                                 .orElse(null)))
+                .filter(rule -> rule.hasWarned(job.spec()))
                 .map(IdleRule::warning);
     }
 }

@@ -9,6 +9,9 @@ import static io.stoker.server.access.SharedCluster.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.server.TestWaits;
+import io.stoker.model.health.Finding;
+import io.stoker.control.Input;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
@@ -80,6 +83,18 @@ class GuardedReadsTest {
         shows("train", readers, Views::schedules);
         shows("train", readers, views -> events(views, Event.ScheduleChanged.class));
         shows("train", readers, views -> events(views, ServiceEvent.class));
+    }
+
+    @Test
+    void onlyOperatorsSeeWhoUsesAGpuOutsideStoker() {
+        c.run(1);
+        var finding = new Finding(0, "", Finding.Kind.FOREIGN_PROCESS, "used outside Stoker by s3cret");
+        c.cluster.controller().tell(new Input.HealthReported(0, List.of(finding)));
+        TestWaits.await().until(() -> c.all.health().toString().contains("s3cret"));
+
+        assertThat(c.whoSees(views -> views.health().toString().contains("used outside"))).isEqualTo(SharedCluster.ALL);
+        assertThat(c.whoSees(views -> views.health().toString().contains("s3cret")))
+                .isEqualTo("other-op " + OPERATORS);
     }
 
     @Test

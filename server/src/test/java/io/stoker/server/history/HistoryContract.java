@@ -3,6 +3,7 @@ package io.stoker.server.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.model.measure.MeasuredUse;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
@@ -74,6 +75,9 @@ abstract class HistoryContract {
         assertThat(total.cost().gpuTime()).isEqualTo(time.held());
         assertThat(total.cost().microDollars()).isPositive();
         assertThat(total.wastedGpuTime()).isEqualTo(time.held() - time.useful()).isPositive();
+        assertThat(total.measured())
+                .isEqualTo(own.stream().map(JobImage::measured).reduce(MeasuredUse.NONE, MeasuredUse::plus))
+                .isNotEqualTo(MeasuredUse.NONE);
         assertThat(total.jobs())
                 .isEqualTo(own.stream().filter(job -> job.attemptCount() > 0).count())
                 .isGreaterThan(100);

@@ -1,5 +1,8 @@
 package io.stoker.server.history;
 
+import io.stoker.model.measure.WorkerTotal;
+import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.UseCommand;
 import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
@@ -105,6 +108,12 @@ final class SeededJournal {
             price(Rate.gpu("H100"));
         } else if (!running.isEmpty()) {
             Order.StartWorker one = running.remove(random.nextInt(running.size()));
+            var use = new MeasuredUse(now - START, (now - START) / 3, 1 + draw);
+            proposed.add(
+                    new UseCommand.RecordUse(
+                            now,
+                            one.allocation().nodeId(),
+                            List.of(new WorkerTotal(one.jobId(), one.epoch(), one.allocation().rank(), use))));
             proposed.add(
                     new Command.ReportWorkerExited(
                             now,
