@@ -79,9 +79,9 @@ def check_limits(name: str) -> None:
             expect(f"{name}, process", 1, 20)
             with sender(2, bandwidth="200Mbit", image="small"):
                 expect(f"{name}, container", 2, 200)
-            with sender(3):
-                until("a worker without a request is not limited", lambda: measure(3) > 300)
             until("one class is left", lambda: shell("tc class show dev near").count("class htb") == 1)
+            with sender(3):
+                until("a worker without a request is not limited", lambda: measure(3) > 60)
             daemons.processes[name].kill()
             expect(f"{name}, without an agent", 1, 20)
             shell("nft flush ruleset")

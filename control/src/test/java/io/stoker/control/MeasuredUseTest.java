@@ -2,10 +2,10 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.model.GpuRequestBuilder;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
+import io.stoker.model.GpuRequestBuilder;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
@@ -130,7 +130,14 @@ class MeasuredUseTest extends RulesCluster {
         t.ask(new Command.RegisterNode(t.now, node, "one", List.of()));
         submit(on("shared", job(1, 3)));
         WorkerRequest one = WorkerRequest.gpus(1);
-        long id = submit(job(1, 1).withWorker(one.withGpus(GpuRequestBuilder.builder(one.gpus()).milliEach(milli).build())));
+        long id =
+                submit(
+                        job(1, 1)
+                                .withWorker(
+                                        one.withGpus(
+                                                GpuRequestBuilder.builder(one.gpus())
+                                                        .milliEach(milli)
+                                                        .build())));
         assertThat(nodesOf(id)).hasSize(1).doesNotContain(2);
     }
 }

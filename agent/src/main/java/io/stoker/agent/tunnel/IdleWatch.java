@@ -73,7 +73,8 @@ final class IdleWatch {
             workers.attachments().timedOut().remove(key);
             meters.doubt(key)
                     .filter(_ -> doubted.add(key))
-                    .ifPresent(why -> workers.explain(key, "idleTimeout does not stop the job: " + why));
+                    .ifPresent(why ->
+                            workers.explain(key, "idleTimeout does not stop the job: " + why));
         } else if (workers.attachments().hasPeers(key)) {
             if (workers.attachments().timedOut().add(key)) {
                 workers.explain(

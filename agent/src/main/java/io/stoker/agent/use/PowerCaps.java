@@ -96,7 +96,11 @@ public final class PowerCaps {
                                 "its power limit cannot be set: " + problem.get()));
             }
             if (holder != null && (problem.isPresent() || !config.caps())) {
-                unenforced(holder.getKey(), watts, reading, problem.orElse("this node's agent has no powerCaps"));
+                unenforced(
+                        holder.getKey(),
+                        watts,
+                        reading,
+                        problem.orElse("this node's agent has no powerCaps"));
             } else if (holder != null && lowered.isPresent()) {
                 tell(
                         toldLowered,
@@ -108,7 +112,12 @@ public final class PowerCaps {
         holdings.forEach((key, held) ->
                 held.gpus()
                         .filter(_ -> held.share() != WorkerMeter.Share.WHOLE)
-                        .forEach(gpu -> unenforced(key, held.watts(), WorkerMeter.at(readings, gpu), "only whole GPUs get a limit")));
+                        .forEach(gpu ->
+                                unenforced(
+                                        key,
+                                        held.watts(),
+                                        WorkerMeter.at(readings, gpu),
+                                        "only whole GPUs get a limit")));
         findings = List.copyOf(problems);
     }
 
@@ -118,7 +127,8 @@ public final class PowerCaps {
                     told,
                     key,
                     "GPU %d draws %d W, and the job's power of %d W is not enforced: %s"
-                            .formatted(reading.index(), Math.round(reading.powerWatts()), watts, why));
+                            .formatted(
+                                    reading.index(), Math.round(reading.powerWatts()), watts, why));
         }
     }
 
@@ -140,7 +150,9 @@ public final class PowerCaps {
             return Optional.of("it is hot (powerCapCelsius: %d)".formatted(config.celsius()));
         }
         return config.carbon() > 0 && carbon > config.carbon()
-                ? Optional.of("the carbon intensity is high (powerCapCarbon: %d)".formatted(config.carbon()))
+                ? Optional.of(
+                        "the carbon intensity is high (powerCapCarbon: %d)"
+                                .formatted(config.carbon()))
                 : Optional.empty();
     }
 

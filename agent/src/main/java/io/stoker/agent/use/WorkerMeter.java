@@ -63,7 +63,9 @@ final class WorkerMeter {
             if (held.share() == Share.WHOLE) {
                 gpuTime += known ? GpuRequest.WHOLE_MILLI * millis : 0;
                 idleGpuTime += idle ? GpuRequest.WHOLE_MILLI * millis : 0;
-                joules += energy.computeIfAbsent(gpu, _ -> new EnergyCounter()).add(now, reading, fresh ? millis : 0);
+                joules +=
+                        energy.computeIfAbsent(gpu, _ -> new EnergyCounter())
+                                .add(now, reading, fresh ? millis : 0);
             }
         }
         idleSince = allIdle ? Math.min(idleSince, now) : NOT_IDLE;

@@ -1,12 +1,11 @@
 package io.stoker.chaos.check;
 
-import io.stoker.control.state.Attempt;
-import io.stoker.control.idle.IdleWorker;
-import io.stoker.model.RunningWorker;
 import io.stoker.chaos.Violation;
 import io.stoker.chaos.oracle.ProgressOracle;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
+import io.stoker.control.idle.IdleWorker;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Cause;
@@ -14,6 +13,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Eviction;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.StopRules;
 import io.stoker.model.feature.IdleRule;
 import io.stoker.model.feature.PodJob;
@@ -59,16 +59,20 @@ final class PreemptionCheck implements Check {
         return state.jobs().get(eviction.jobId()) instanceof Job job
                 && job.attemptOf(eviction.epoch()) instanceof Attempt attempt
                 && attempt.workers().stream()
-                        .filter(one -> !one.spare() && !one.left() && !one.exited() && one.allocation().gpuMask() != 0)
-                        .anyMatch(one -> !idleOn.getOrDefault(one.allocation().nodeId(), List.of()).contains(one.key()));
+                        .filter(one ->
+                                !one.spare()
+                                        && !one.left()
+                                        && !one.exited()
+                                        && one.allocation().gpuMask() != 0)
+                        .anyMatch(one ->
+                                !idleOn.getOrDefault(one.allocation().nodeId(), List.of())
+                                        .contains(one.key()));
     }
 
     @Override
     public void input(long now, Input input, ClusterState state) {
         if (input instanceof Input.WorkersIdle idle) {
-            idleOn.put(
-                    idle.nodeId(),
-                    idle.workers().stream().map(IdleWorker::worker).toList());
+            idleOn.put(idle.nodeId(), idle.workers().stream().map(IdleWorker::worker).toList());
         }
         // Judged after the entry, whose later events may explain the drop.
         for (Event.ClaimDropped drop : dropped) {

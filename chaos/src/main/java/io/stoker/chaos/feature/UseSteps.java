@@ -18,7 +18,7 @@ record UseSteps(Client client) {
             List<RunningWorker> idle =
                     node.holders().stream()
                             .filter(one -> one.job().id() % nth == 0)
-.filter(one -> one.rank() != 1 || one.job().id() % 3 != 1)
+                            .filter(one -> one.rank() != 1 || one.job().id() % 3 != 1)
                             .map(Worker::key)
                             .toList();
             client.cluster()

@@ -388,7 +388,13 @@ final class JobEvolver {
                     Ledger.measure(state, at, worker(job, e.epoch(), e.rank()), e.added());
             case UseEvent.WorkerGrown e ->
                     Ledger.grow(state, at, live(job).at(e.to().rank()), e.to());
-            case UseEvent.JobIdle _ -> respecify(state, job, IdleRule.of(job.spec, state.queues()::get).orElseThrow().withWarning(job.spec, at));
+            case UseEvent.JobIdle _ ->
+                    respecify(
+                            state,
+                            job,
+                            IdleRule.of(job.spec, state.queues()::get)
+                                    .orElseThrow()
+                                    .withWarning(job.spec, at));
             case UseEvent.IdleWarningCleared _ ->
                     respecify(state, job, IdleRule.withoutWarning(job.spec));
         }

@@ -3,7 +3,6 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import org.junit.jupiter.api.Tag;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.spec.json.Json;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,12 @@ class MeasuredUseIT {
     private void startControllers(int count) throws Exception {
         for (int i = 0; i < count; i++) {
             List<String> words =
-                    new ArrayList<>(List.of("--name=c" + i, "--data-dir=" + folder + "/c" + i, "--lease=10m", "--suspect=5m"));
+                    new ArrayList<>(
+                            List.of(
+                                    "--name=c" + i,
+                                    "--data-dir=" + folder + "/c" + i,
+                                    "--lease=10m",
+                                    "--suspect=5m"));
             words.addAll(i == 0 ? List.of() : List.of("--join", controllers.getFirst().url()));
             controllers.add(LiveProcess.start("controller", folder, words.toArray(String[]::new)));
         }
@@ -59,14 +64,23 @@ class MeasuredUseIT {
     }
 
     private void ask(LiveProcess controller) throws Exception {
-        shell = controller.shell().set("STOKER_TOKEN", Files.readString(folder.resolve("c0/token")).strip());
+        shell =
+                controller
+                        .shell()
+                        .set("STOKER_TOKEN", Files.readString(folder.resolve("c0/token")).strip());
     }
 
     private Process startAgent() throws Exception {
         List<String> words =
                 List.of(
                         "agent",
-                        "--agents=" + json("controllers").at("items").items().getFirst().at("spec.agents").text(),
+                        "--agents="
+                                + json("controllers")
+                                        .at("items")
+                                        .items()
+                                        .getFirst()
+                                        .at("spec.agents")
+                                        .text(),
                         "--server=" + controllers.getFirst().url(),
                         "--node-name=n1",
                         "--data-dir=" + folder.resolve("n1"),
@@ -76,7 +90,8 @@ class MeasuredUseIT {
                         "--power-caps=true",
                         "--kernel-log=off",
                         "--pin-cores=false");
-        var builder = new ProcessBuilder(LiveProcess.java(words)).directory(folder.toFile()).inheritIO();
+        var builder =
+                new ProcessBuilder(LiveProcess.java(words)).directory(folder.toFile()).inheritIO();
         builder.environment().put("HOME", folder.toString());
         builder.environment().remove("XDG_STATE_HOME");
         builder.environment().put("LD_LIBRARY_PATH", machine.libraries().toString());
@@ -144,7 +159,9 @@ class MeasuredUseIT {
                         json("usage --by queue").at("items").items().getFirst())) {
             double idleSeconds = 3_600 * use.at("idleGpuHours").number() / 2;
             double watts = 3.6e6 * use.at("measuredEnergyKwh").number() / GPUS / seconds;
-            System.out.printf("idle %.2f of %.2f s, %.1f of %d W%n", idleSeconds, seconds, watts, COUNTER_WATTS);
+            System.out.printf(
+                    "idle %.2f of %.2f s, %.1f of %d W%n",
+                    idleSeconds, seconds, watts, COUNTER_WATTS);
             assertThat(idleSeconds).isCloseTo(seconds, withinPercentage(5));
             assertThat(watts).isCloseTo(COUNTER_WATTS, withinPercentage(5));
         }

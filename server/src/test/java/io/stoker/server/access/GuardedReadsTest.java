@@ -9,8 +9,6 @@ import static io.stoker.server.access.SharedCluster.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stoker.server.TestWaits;
-import io.stoker.model.health.Finding;
 import io.stoker.control.Input;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Cause;
@@ -26,7 +24,9 @@ import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.Subject;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.health.Finding;
 import io.stoker.model.health.WorkerWait;
+import io.stoker.server.TestWaits;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.JobProgress;
@@ -88,11 +88,13 @@ class GuardedReadsTest {
     @Test
     void onlyOperatorsSeeWhoUsesAGpuOutsideStoker() {
         c.run(1);
-        var finding = new Finding(0, "", Finding.Kind.FOREIGN_PROCESS, "used outside Stoker by s3cret");
+        var finding =
+                new Finding(0, "", Finding.Kind.FOREIGN_PROCESS, "used outside Stoker by s3cret");
         c.cluster.controller().tell(new Input.HealthReported(0, List.of(finding)));
         TestWaits.await().until(() -> c.all.health().toString().contains("s3cret"));
 
-        assertThat(c.whoSees(views -> views.health().toString().contains("used outside"))).isEqualTo(SharedCluster.ALL);
+        assertThat(c.whoSees(views -> views.health().toString().contains("used outside")))
+                .isEqualTo(SharedCluster.ALL);
         assertThat(c.whoSees(views -> views.health().toString().contains("s3cret")))
                 .isEqualTo("other-op " + OPERATORS);
     }

@@ -3,7 +3,6 @@ package io.stoker.server.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stoker.model.measure.MeasuredUse;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
@@ -14,6 +13,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.StateImage;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
+import io.stoker.model.measure.MeasuredUse;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.server.history.UsageQuery.Group;
 import io.stoker.testing.Seeded;
@@ -76,7 +76,10 @@ abstract class HistoryContract {
         assertThat(total.cost().microDollars()).isPositive();
         assertThat(total.wastedGpuTime()).isEqualTo(time.held() - time.useful()).isPositive();
         assertThat(total.measured())
-                .isEqualTo(own.stream().map(JobImage::measured).reduce(MeasuredUse.NONE, MeasuredUse::plus))
+                .isEqualTo(
+                        own.stream()
+                                .map(JobImage::measured)
+                                .reduce(MeasuredUse.NONE, MeasuredUse::plus))
                 .isNotEqualTo(MeasuredUse.NONE);
         assertThat(total.jobs())
                 .isEqualTo(own.stream().filter(job -> job.attemptCount() > 0).count())

@@ -1,8 +1,5 @@
 package io.stoker.server.history;
 
-import io.stoker.model.measure.WorkerTotal;
-import io.stoker.model.measure.MeasuredUse;
-import io.stoker.model.UseCommand;
 import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
@@ -18,10 +15,13 @@ import io.stoker.model.Order;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.UseCommand;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.measure.WorkerTotal;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -113,7 +113,12 @@ final class SeededJournal {
                     new UseCommand.RecordUse(
                             now,
                             one.allocation().nodeId(),
-                            List.of(new WorkerTotal(one.jobId(), one.epoch(), one.allocation().rank(), use))));
+                            List.of(
+                                    new WorkerTotal(
+                                            one.jobId(),
+                                            one.epoch(),
+                                            one.allocation().rank(),
+                                            use))));
             proposed.add(
                     new Command.ReportWorkerExited(
                             now,

@@ -40,7 +40,8 @@ final class QueueText {
                                     Quantities.durationText(
                                             Math.round(1_000 * spec.idleGpusSeconds()))));
         } else if (spec.idleAction() != null && !spec.idleAction().equals("warn")) {
-            lines.add("  idle     %s has no effect without --idle-gpus".formatted(spec.idleAction()));
+            lines.add(
+                    "  idle     %s has no effect without --idle-gpus".formatted(spec.idleAction()));
         }
         if (spec.powerWatts() > 0) {
             lines.add(
