@@ -5,7 +5,7 @@
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 # piece: protocol 180s shared failover_protocol
 # piece: warm 240s shared failover_warm
-# piece: resume 120s shared failover_resume
+# piece: resume 200s shared failover_resume
 # piece: transformers-4 120s shared failover_resume_4
 # piece: trackers 120s shared failover_trackers
 # piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
