@@ -3,6 +3,7 @@ package io.stoker.scheduler;
 import io.stoker.model.Allocation;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Realm;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.Shape;
@@ -60,13 +61,14 @@ final class ClaimedStarts {
         cycle.claimed.reservePower();
     }
 
-    /// A victim counts against its queue's limits until it is gone, even if the claimed place is
-    /// free earlier.
+    /// A victim counts against the limits of its queue, partition and QOS until it is gone, even if
+    /// the claimed place is free earlier.
     private boolean awaitsLimit(Run run) {
         return state.running().tenants().anyLimit()
                 && rules.refuses(run).isPresent()
                 && state.running().stopping().stream()
-                        .anyMatch(gang -> gang.job().spec().queue().equals(run.spec().queue()));
+                        .flatMap(gang -> JobQueues.of(gang.job().spec()).stream())
+                        .anyMatch(JobQueues.of(run.spec())::contains);
     }
 
     /// Starts those of the others that fit now. They have had their turn, so they go before the
