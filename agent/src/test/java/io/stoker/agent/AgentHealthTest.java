@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.stoker.agent.gpu.StandIn;
 import io.stoker.agent.health.HealthConfig;
 import io.stoker.model.Cause;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.health.TelemetryCodec;
@@ -154,6 +155,8 @@ class AgentHealthTest {
 
     @Test
     void aLostGpuIsAFaultWithUnknownReadingsAndTheOthersAreNamedByUuid() throws Exception {
+        // The agent also registers again, and repeats its fault only to a controller after 0.1.0.
+        controller.featureLevel = FeatureLevel.NEWEST;
         StandIn driver = new StandIn(directory);
         start(
                 config("true", "true", "true", 30_000).toBuilder()

@@ -55,6 +55,7 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
     private Optional<Server> loopback = Optional.empty();
     private volatile boolean acknowledges = true;
     private volatile boolean seesHeartbeats = true;
+    volatile int featureLevel;
 
     FakeController(long leaseMillis, long heartbeatMillis) {
         this.leaseMillis = leaseMillis;
@@ -151,6 +152,7 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
                                     .setRegistered(
                                             Registered.newBuilder()
                                                     .setNodeId(1)
+                                                    .setFeatureLevel(featureLevel)
                                                     .setLeaseMillis(leaseMillis)
                                                     .setHeartbeatMillis(heartbeatMillis)
                                                     .setPeerSecret("known to all nodes"))
