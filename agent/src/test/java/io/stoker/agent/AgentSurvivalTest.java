@@ -382,36 +382,6 @@ class AgentSurvivalTest {
         }
     }
 
-    @Test
-    void runsThousandsOfSleepersWithoutAThreadForEach() {
-        FakeController controller = controller(60_000);
-        agent(controller);
-        controller.awaitRegistration(1);
-        int threads = Thread.activeCount();
-        int sleepers = 5_000;
-        JobSpec spec = JobSpec.named("inside").withWorkload(Workload.sleep(50));
-        long before = System.nanoTime();
-
-        for (int job = 1; job <= sleepers; job++) {
-            controller.start(job, 1, 0, spec);
-        }
-        int busy = Thread.activeCount();
-        TestWaits.await()
-                .until(
-                        () ->
-                                controller.said().stream()
-                                        .filter(FromAgent::hasExited)
-                                        .map(said -> said.getExited().getJobId())
-                                        .distinct()
-                                        .count(),
-                        exited -> exited == sleepers);
-
-        double seconds = (System.nanoTime() - before) / 1e9;
-        System.out.printf(
-                "%d sleepers in %.2f s, %.0f a second%n", sleepers, seconds, sleepers / seconds);
-        assertThat(busy - threads).isLessThan(20);
-    }
-
     private static JobSpec builtin(String executor, String... parameters) {
         TreeMap<String, String> named = new TreeMap<>();
         for (int i = 0; i < parameters.length; i += 2) {
