@@ -67,7 +67,7 @@ public final class PowerCaps {
         return findings;
     }
 
-    /// @param carbon g/kWh; 0 when unknown
+    /// @param carbon g/kWh; 0 when the leader has no value, and NaN before its first answer
     public void apply(long now, GpuMeters meters, List<GpuReading> readings, double carbon) {
         var holdings = meters.holdings();
         var holders = new HashMap<Integer, Map.Entry<WorkerKey, Integer>>();
@@ -85,6 +85,9 @@ public final class PowerCaps {
             boolean caps = config.caps() && holder != null;
             int watts = holder == null ? 0 : holder.getValue();
             Optional<String> lowered = caps ? lowered(now, reading, carbon) : Optional.empty();
+            if (caps && lowered.isEmpty() && awaitsCarbon(specs.get(gpu), carbon)) {
+                continue;
+            }
             Optional<String> problem =
                     limit(gpu, specs.get(gpu).uuid(), caps ? watts : 0, lowered.isPresent());
             if (problem.isPresent()) {
@@ -119,6 +122,11 @@ public final class PowerCaps {
                                         WorkerMeter.at(readings, gpu),
                                         "only whole GPUs get a limit")));
         findings = List.copyOf(problems);
+    }
+
+    /// {@return whether an earlier agent may have lowered the limit for a reason that still holds}
+    private boolean awaitsCarbon(GpuSpec gpu, double carbon) {
+        return config.carbon() > 0 && Double.isNaN(carbon) && earlier.containsKey(gpu.uuid());
     }
 
     private void unenforced(WorkerKey key, int watts, GpuReading reading, String why) {

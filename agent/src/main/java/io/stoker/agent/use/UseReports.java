@@ -48,7 +48,7 @@ public final class UseReports implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("stoker-gpu-use").factory());
     private final AtomicBoolean sampling = new AtomicBoolean();
     private final Map<WorkerKey, Long> warnedAt = new ConcurrentHashMap<>();
-    private volatile double carbon;
+    private volatile double carbon = Double.NaN;
     private long totalsAt;
 
     public UseReports(

@@ -131,6 +131,20 @@ class GpuUseTest {
     }
 
     @Test
+    void aRestartedAgentKeepsALoweredLimitUntilItKnowsTheCarbonIntensity() throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            var config = new PowerConfig(true, 0, 400);
+            GpuMeters meters = started(1_000, 0, 0);
+            caps(gpus, config).apply(0, meters, List.of(), 500);
+            PowerCaps restarted = caps(gpus, config);
+            restarted.apply(0, meters, List.of(), Double.NaN);
+            assertThat(watts(gpus)).isEqualTo(490);
+            restarted.apply(0, meters, List.of(), 300);
+            assertThat(watts(gpus)).isEqualTo(700);
+        }
+    }
+
+    @Test
     void heatAndCarbonLowerTheLimit() throws Exception {
         try (Gpus gpus = new StandIn(directory).open()) {
             PowerCaps caps = caps(gpus, new PowerConfig(true, 80, 400));
