@@ -15,6 +15,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
@@ -116,7 +117,7 @@ final class AttemptDecisions {
         }
         if (state.has(ClusterFeature.NODE_TIME_LIMITS)
                 && (reported.cause() == Cause.TIMEOUT || reported.cause() == Cause.DEADLINE)) {
-            stoppedByNode(state, worker, reported, events);
+            stoppedByNode(state, at, worker, reported, events);
             return;
         }
         WorkerExit exit = OwnWish.read(job, reported);
@@ -209,13 +210,13 @@ final class AttemptDecisions {
         events.addAll(failure.consequences());
     }
 
-    /// The worker's node enforced a time limit or a deadline while it had no leader.
+    /// The worker's node enforced an idle timeout, or a time limit or deadline without a leader.
     private static void stoppedByNode(
-            ClusterState state, Worker worker, WorkerExit exit, List<Event> events) {
+            ClusterState state, long at, Worker worker, WorkerExit exit, List<Event> events) {
         Job job = worker.job();
         long epoch = worker.attempt().epoch();
         boolean limit = exit.cause() == Cause.TIMEOUT;
-        String message = limit ? overLimit(job) : "did not end before its deadline";
+        String message = limit ? timedOut(state, at, worker) : "did not end before its deadline";
         events.add(new Event.WorkerExited(job.id(), epoch, worker.rank(), exit));
         if (state.has(ClusterFeature.BACKDATED_EXITS)
                 && worker.waitsForScript()
@@ -226,6 +227,17 @@ final class AttemptDecisions {
         events.add(new Event.AllocationReleased(job.id(), epoch, worker.rank()));
         JobState end = limit ? JobState.TIMED_OUT : JobState.DEADLINE_MISSED;
         JobEnds.finish(job.id(), end, exit.cause(), 0, message, events);
+    }
+
+    /// A node reports the same cause for a time limit and for an idle timeout.
+    private static String timedOut(ClusterState state, long at, Worker worker) {
+        Job job = worker.job();
+        long idle = Interactive.of(job.spec().labels()).idleMillis();
+        long limit = job.spec().time().limitMillis();
+        boolean withinLimit = limit == 0 || at - worker.attempt().startedAt() < limit;
+        return state.has(ClusterFeature.IDLE_GPUS) && idle > 0 && withinLimit
+                ? "was idle for its idleTimeout of %d s".formatted(idle / 1_000)
+                : overLimit(job);
     }
 
     private static String overLimit(Job job) {

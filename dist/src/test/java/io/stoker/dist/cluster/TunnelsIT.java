@@ -235,6 +235,7 @@ class TunnelsIT {
         String busy = running("{idleTimeout: 2s, run: 'while :; do :; done'}");
         Job idle = ended(running("{idleTimeout: 3s, run: sleep 100}"));
         assertThat(idle.status().state()).isEqualTo("TIMED_OUT");
+        assertThat(idle.status().message()).isEqualTo("was idle for its idleTimeout of 3 s");
         assertThat(client.jobs().get(busy).value().status().state()).isEqualTo("RUNNING");
     }
 }
