@@ -56,8 +56,7 @@ def make_node() -> None:
             Path(f"/proc/driver/nvidia/gpus/0000:f{gpu}:00.0/information"),
             f"GPU UUID: GPU-{gpu}\nDevice Minor: {gpu}\n",
         )
-    # Load on a free GPU would be an outsider's, and the node would register again between the checks.
-    write(HOST / "answers", "busy -1 0 0\n")
+    write(HOST / "answers", "")
     write(HOST / "topology.xml", "topology\n")
     os.environ["NCCL_TOPO_FILE"] = f"{HOST}/topology.xml"
     shell(f"cd {HOST}; mkdir -p data 'site/a b'; mount -t tmpfs inner 'site/a b'; echo site >'site/a b/file'")

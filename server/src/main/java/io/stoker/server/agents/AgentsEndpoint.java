@@ -356,7 +356,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     }
 
     void closed(int nodeId, AgentSession session) {
-        if (sessions.remove(nodeId, session)) {
+        if (reconnects.close(nodeId, session)) {
             checkpoints.gone(nodeId);
             shell.tell(new Input.WorkersSilent(nodeId, List.of()));
             shell.tell(new Input.WorkersIdle(nodeId, List.of()));

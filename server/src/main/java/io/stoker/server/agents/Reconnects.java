@@ -8,15 +8,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Lets requests wait for the agents that have not found a new leader yet. Any thread may call.
+/// Lets requests wait for the agents that have not found a new leader yet, or that register again.
+/// Any thread may call.
 final class Reconnects {
 
     /// An agent leaves a frozen leader after 2.5 heartbeats; clients wait 8 s for an answer.
     private static final long TIMEOUT_SECONDS = 7;
 
+    /// An agent whose description has changed closes its stream and opens another at once.
+    private static final long RETURN_SECONDS = 2;
+
     private final Map<Integer, AgentSession> sessions;
     private final Views views;
     private final Map<Integer, CompletableFuture<Boolean>> awaited = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<Boolean>> returning = new ConcurrentHashMap<>();
 
     /// Completes when the agents of the present or next term have had their time.
     private volatile CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -40,9 +45,33 @@ final class Reconnects {
         if (awaited.remove(nodeId) instanceof CompletableFuture<Boolean> one) {
             one.complete(true);
         }
+        if (returning.get(nodeId) instanceof CompletableFuture<Boolean> one) {
+            one.complete(true);
+        }
     }
 
-    /// {@return a node's session, if it is connected} Blocks only shortly after an election.
+    /// Removes a node's session.
+    ///
+    /// @return whether it was the node's present one
+    boolean close(int nodeId, AgentSession session) {
+        if (sessions.get(nodeId) != session) {
+            return false;
+        }
+        // First, so that no request finds neither a session nor a reason to wait.
+        var back = new CompletableFuture<Boolean>();
+        returning.put(nodeId, back);
+        back.completeOnTimeout(false, RETURN_SECONDS, TimeUnit.SECONDS)
+                .thenRun(() -> returning.remove(nodeId, back));
+        return sessions.remove(nodeId, session);
+    }
+
+    /// {@return a node's session, without waiting}
+    @Nullable AgentSession present(int nodeId) {
+        return sessions.get(nodeId);
+    }
+
+    /// {@return a node's session, if it is connected} Blocks only shortly after an election, or
+    /// after the node's stream has ended.
     @Nullable AgentSession await(int nodeId) {
         CompletableFuture<Boolean> timeout = over;
         if (!timeout.isDone()
@@ -52,6 +81,12 @@ final class Reconnects {
             if (!sessions.containsKey(nodeId)) {
                 CompletableFuture.anyOf(opened, timeout).join();
             }
+        }
+        if (sessions.get(nodeId) instanceof AgentSession session) {
+            return session;
+        }
+        if (returning.get(nodeId) instanceof CompletableFuture<Boolean> back) {
+            back.join();
         }
         return sessions.get(nodeId);
     }

@@ -12,6 +12,7 @@ import io.stoker.server.port.TunnelRequest;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class Tunnels {
 
     private static final int TIMEOUT_SECONDS = 10;
+    private static final int REPEAT_SECONDS = 1;
     private static final int SECRET_BYTES = 24;
 
     private final Reconnects sessions;
@@ -40,7 +42,7 @@ final class Tunnels {
         ByteString secret = ByteString.copyFrom(bytes);
         CompletableFuture<Duplex> opened = new CompletableFuture<>();
         waiting.put(secret, opened);
-        session.send(
+        ToAgent order =
                 ToAgent.newBuilder()
                         .setOpenTunnel(
                                 OpenTunnel.newBuilder()
@@ -50,9 +52,28 @@ final class Tunnels {
                                         .setEpoch(request.epoch())
                                         .setRank(request.rank())
                                         .setArgument(request.argument()))
-                        .build());
+                        .build();
+        session.send(order);
+        repeatIfLost(request.nodeId(), session, order, opened);
         return opened.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((_, _) -> waiting.remove(secret));
+    }
+
+    /// An agent that registers again drops what was still on its way to it.
+    private void repeatIfLost(
+            int nodeId, AgentSession asked, ToAgent order, CompletableFuture<Duplex> opened) {
+        CompletableFuture.delayedExecutor(REPEAT_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> {
+                    if (opened.isDone()) {
+                        return;
+                    }
+                    AgentSession present =
+                            Objects.requireNonNullElse(sessions.present(nodeId), asked);
+                    if (present != asked) {
+                        present.send(order);
+                    }
+                    repeatIfLost(nodeId, present, order, opened);
+                });
     }
 
     static TunnelStream stream(StreamObserver<TunnelBytes> toAgent) {

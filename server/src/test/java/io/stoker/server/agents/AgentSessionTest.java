@@ -22,7 +22,9 @@ import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.server.ControllerProcess;
+import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
+import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.slurm.SlurmCommands;
@@ -36,6 +38,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -53,10 +57,7 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
     void itRegistersAgainAndThenLacksCapabilities() throws Exception {
         try (var cluster = new TestCluster()) {
             LiveShell shell = cluster.controller();
-            var endpoint =
-                    new AgentsEndpoint(shell, 1_000, 100, new SlurmCommands(shell), new Refusals());
-            shell.attach((Fleet) endpoint);
-            shell.upToDate().get();
+            AgentsEndpoint endpoint = endpoint(shell);
             StreamObserver<FromAgent> stream = register(endpoint);
             assertThat(lacked(shell)).isEmpty();
 
@@ -67,6 +68,44 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
 
             register(endpoint);
             assertThat(lacked(shell)).contains(Capability.UPLOADS);
+        }
+    }
+
+    @Test
+    void aRequestForATunnelIsRepeatedOnItsNextStream() throws Exception {
+        try (var cluster = new TestCluster()) {
+            LiveShell shell = cluster.controller();
+            AgentsEndpoint endpoint = endpoint(shell);
+            StreamObserver<FromAgent> stream = register(endpoint);
+            int node = shell.views().nodeByName("old").orElseThrow().id();
+            endpoint.tunnel(new TunnelRequest(node, 7, 1, 0, "exec", ""));
+            ToAgent lost = await(ToAgent::hasOpenTunnel);
+
+            stream.onCompleted();
+            register(endpoint);
+
+            assertThat(await(ToAgent::hasOpenTunnel)).isEqualTo(lost);
+        }
+    }
+
+    @Test
+    void aRequestBetweenTwoStreamsWaitsForTheSecond() throws Exception {
+        try (var cluster = new TestCluster()) {
+            LiveShell shell = cluster.controller();
+            AgentsEndpoint endpoint = endpoint(shell);
+            var first = new AgentSession(endpoint, shell, this, 1_000);
+            var second = new AgentSession(endpoint, shell, this, 1_000);
+            var sessions = new ConcurrentHashMap<>(Map.of(1, first));
+            var reconnects = new Reconnects(sessions, shell.views());
+            var found = new FutureTask<>(() -> reconnects.await(1));
+
+            assertThat(reconnects.close(1, first)).isTrue();
+            Thread asking = Thread.ofPlatform().start(found);
+            TestWaits.await().until(() -> asking.getState() != Thread.State.RUNNABLE);
+            sessions.put(1, second);
+            reconnects.opened(1);
+
+            assertThat(found.get()).isSameAs(second);
         }
     }
 
@@ -104,6 +143,14 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
             assertThat(sent.environment()).containsOnlyKeys(variable);
             assertThat(sent.environment().get(variable)).contains(text);
         }
+    }
+
+    private static AgentsEndpoint endpoint(LiveShell shell) throws Exception {
+        var endpoint =
+                new AgentsEndpoint(shell, 1_000, 100, new SlurmCommands(shell), new Refusals());
+        shell.attach((Fleet) endpoint);
+        shell.upToDate().get();
+        return endpoint;
     }
 
     private static List<Capability> lacked(LiveShell shell) {
