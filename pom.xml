@@ -54,37 +54,39 @@
     <vertx.version>5.2.5</vertx.version>
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
     <netty.version>4.2.22.Final</netty.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- The code that 4.37 generates fails -Xlint:fallthrough. -->
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>8.0.0</fabric8.version>
+    <!-- 2.21 has long-term support. Both lines share its annotations. -->
     <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.2.4</jackson3.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <snakeyaml.version>3.1.1</snakeyaml.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <fastcsv.version>4.4.0</fastcsv.version>
-    <re2j.version>1.8</re2j.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
+    <re2j.version>1.9</re2j.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <flyway.version>13.13.0</flyway.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <flyway.version>13.15.0</flyway.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <kryo.version>5.7.1</kryo.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <playwright.version>1.62.0</playwright.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <recordbuilder.version>52</recordbuilder.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <checkstyle.version>14.4.0</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <formatter.version>2.0.0</formatter.version>
   </properties>
 
