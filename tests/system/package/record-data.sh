@@ -125,6 +125,24 @@ cli cancel --force 9
 # shellcheck disable=SC2016 # The job's shell expands it.
 submit '{name: sweep, queue: default, held: true, gpus: 0, matrix: {LR: [0.1, 0.01]}, setup: "true", run: "echo rate $LR"}'
 
+echo "-- a policy, a queue with a tier and rules for use; job 13: measured, and run twice; a node on probation"
+cli policy lostAfter=3m
+cli queue create lab --tier 2 --protected true --idle-gpus 30m --idle-action requeue --power 250
+echo 'busy -1 0 0' >answers
+gcc -shared -fPIC "-DSTATE=\"$PWD/answers\"" -o libnvidia-ml.so.1 /run/release/agent/src/test/resources/nvml-stand-in.c
+environment+=("LD_LIBRARY_PATH=$PWD")
+agent n3 --power-caps true --kernel-log off --node-labels driver=stand-in
+submit '{name: measured, queue: lab, gpus: 1, nodeSelector: {driver: stand-in}, checkpoint: {framework: auto}, run: sleep 6}'
+as_ada wait 13
+as_ada requeue 13
+as_ada wait 13
+kill -KILL "${pids[n3]}"
+await "the loss of n3" prints '"LOST"' cli node n3 -o json
+agent n3 --power-caps true --kernel-log off --node-labels driver=stand-in
+await "the probation" prints probation cli health n3
+cli drain n3
+stop n3
+
 echo "-- a backup, and a second timeline from its snapshot, with one more job"
 cli backup cluster.backup --authority
 stop controller

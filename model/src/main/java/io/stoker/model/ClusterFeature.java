@@ -138,7 +138,7 @@ public enum ClusterFeature {
     USEFUL_CANCELLED_WORK(15),
     WARM_SPARES(15),
 
-    // Release 0.4.0, which is still open
+    // Release 0.4.0
     EXPIRED_LEASES(16),
     FAILING_NODE_DRAINS(16),
     FRAMEWORK_CHECKPOINTS(16),

@@ -70,7 +70,7 @@ public final class FeatureLevel {
     /// Everything that release 0.3.0 added. It is closed.
     public static final int RELEASE_0_3 = 15;
 
-    /// Everything that release 0.4.0 adds.
+    /// Everything that release 0.4.0 added. It is closed.
     public static final int RELEASE_0_4 = 16;
 
     /// The newest level that this version understands.

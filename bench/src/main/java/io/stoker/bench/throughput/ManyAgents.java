@@ -42,9 +42,10 @@ public final class ManyAgents implements AutoCloseable {
     private static final int DIRECT_EVERY = 10;
     private static final int BUNDLES_A_PERIOD = 5;
 
-    /// One node in so many has a finding; all repeat their findings with their telemetry.
+    /// One heartbeat in so many has the workers' measured use.
     private static final int TOTALS_EVERY = 10;
 
+    /// One node in so many has a finding; all repeat their findings with their telemetry.
     private static final int FINDING_EVERY = 100;
 
     private static final List<Finding> FINDINGS =

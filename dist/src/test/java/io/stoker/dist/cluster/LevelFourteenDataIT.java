@@ -112,6 +112,7 @@ class LevelFourteenDataIT {
             }
             // Its replicas would outlive the agent.
             output(admin, "service", "delete", "chat");
+            removeRealGpus(admin);
 
             try (var _ = agent()) {
                 output(admin, "release", "2");
@@ -140,6 +141,9 @@ class LevelFourteenDataIT {
             assertRecordedState(controller);
         }
     }
+
+    /// Beside real GPUs, job 2 would not get the virtual ones of its node.
+    void removeRealGpus(Shell admin) {}
 
     /// Asks with the tokens and the key that the release issued.
     void assertRecordedState(ClusterProcess controller) throws Exception {
