@@ -179,7 +179,19 @@ class GuardedReadsTest {
                                 views.decision(1),
                                 events(views, Event.NodeJoined.class));
 
-        assertThat(c.whoSees(views -> read.apply(views).equals(read.apply(c.all)))).isEqualTo(ALL);
+        assertThat(c.whoSees(views -> equalsUnguarded(views, read))).isEqualTo(ALL);
+    }
+
+    /// The controller may still be publishing the job's start, so only a read between two equal
+    /// unguarded ones counts.
+    private boolean equalsUnguarded(Views views, Function<Views, List<?>> read) {
+        while (true) {
+            List<?> before = read.apply(c.all);
+            List<?> seen = read.apply(views);
+            if (before.equals(read.apply(c.all))) {
+                return seen.equals(before);
+            }
+        }
     }
 
     @Test
