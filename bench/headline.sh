@@ -1,5 +1,5 @@
 #!/bin/bash
-# Measures the figures of the first table of RESULTS.md, each with its peer, and prints the machine and the results.
+# Measures the headline figures of RESULTS.md, each with its peer, and prints the machine and the results.
 # Run it on an idle machine. `steps` and `training` are suites, which need a test host (docs/develop/testing.md).
 # usage: bench/headline.sh [submissions|gang|failover|dead-node|training|steps|gateway|month|replay]...
 # STOKER_OLDER names the launcher of an earlier release, the peer of `submissions` and `gang`.
@@ -25,7 +25,7 @@ measure() {
   case $1 in
     submissions) beside_older realistic-live --set mix=tenants --set seconds=30 ;;
     gang) beside_older big-gang ;;
-    failover) ./stoker bench failover --set kills=8 ;;
+    failover) ./stoker bench failover --set kills=8 --set perSecond=200 ;;
     dead-node) bench/dead-node.sh ;;
     training) tests/system/pytorch.sh failover_rescue_times ;;
     steps) tests/system/slurm.sh steps ;;
