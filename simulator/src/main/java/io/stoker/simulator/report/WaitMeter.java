@@ -17,16 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Why jobs wait. Each stretch of time is attributed by a sample of the jobs that wait in it, so
 /// the cost does not grow with the queue.
+
 final class WaitMeter {
     private static final int LARGE_SAMPLE = 32;
 
     /// After so many lookups, one job for each stretch is precise enough.
     private static final int LARGE_SAMPLE_LOOKUPS = 20_000;
-
-    /// After so many, one stretch in [#STRETCHES_PER_LOOKUP] is.
-    private static final int EVERY_STRETCH_LOOKUPS = 100_000;
-
-    private static final int STRETCHES_PER_LOOKUP = 16;
 
     private final List<JobLine> waiting = new ArrayList<>();
     private final SortedMap<String, Double> millisByReason = new TreeMap<>();
@@ -74,9 +70,6 @@ final class WaitMeter {
 
     void advance(long at, SteadySpan measured) {
         long millis = waiting.isEmpty() ? 0 : measured.overlap(lastAt, at);
-        if (millis > 0 && lookups >= EVERY_STRETCH_LOOKUPS) {
-            millis = draws.below(STRETCHES_PER_LOOKUP) == 0 ? millis * STRETCHES_PER_LOOKUP : 0;
-        }
         if (millis > 0) {
             int sample =
                     Math.min(waiting.size(), lookups < LARGE_SAMPLE_LOOKUPS ? LARGE_SAMPLE : 1);
