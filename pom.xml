@@ -59,7 +59,6 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <!-- 2.21 has long-term support. Both lines share its annotations. -->
     <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.2.4</jackson3.version>
     <bouncycastle.version>1.87</bouncycastle.version>
