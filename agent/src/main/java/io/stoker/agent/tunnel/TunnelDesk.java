@@ -35,6 +35,7 @@ public final class TunnelDesk implements AutoCloseable {
     private final WorkerAccess workers;
     private final IdleWatch idle;
     private final Set<Frames> open = ConcurrentHashMap.newKeySet();
+    private final Set<ByteString> served = ConcurrentHashMap.newKeySet();
 
     /// @param endIdle stops a worker that has been idle for too long
     public TunnelDesk(
@@ -48,6 +49,11 @@ public final class TunnelDesk implements AutoCloseable {
     }
 
     public void open(Channel controller, OpenTunnel request) {
+        // The leader repeats a request on a new stream, and closes the second call for it. That
+        // call could have claimed the worker's input, which would then end empty.
+        if (!served.add(request.getSecret())) {
+            return;
+        }
         // Terminals and pipes block their thread in the kernel.
         Thread.ofPlatform()
                 .daemon()
@@ -60,6 +66,8 @@ public final class TunnelDesk implements AutoCloseable {
                         frames.drain();
                     } catch (IOException closed) {
                         // The client closes once it has the last frame, so that none is lost.
+                    } finally {
+                        served.remove(request.getSecret());
                     }
                 });
     }

@@ -34,14 +34,15 @@ final class LogQuestions implements NodeLogs {
         this.sessions = sessions;
     }
 
-    private static <T> CompletableFuture<T> ask(
+    private <T> CompletableFuture<T> ask(
+            int nodeId,
             AgentSession session,
             Map<Long, CompletableFuture<T>> waiting,
             long request,
             ToAgent question) {
         var answer = new CompletableFuture<T>();
         waiting.put(request, answer);
-        session.send(question);
+        sessions.ask(nodeId, session, question, answer);
         return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((_, _) -> waiting.remove(request));
     }
@@ -63,7 +64,8 @@ final class LogQuestions implements NodeLogs {
                         .setOffset(offset)
                         .setMostBytes(mostBytes)
                         .build();
-        return ask(session, pieces, request, ToAgent.newBuilder().setReadLog(question).build());
+        ToAgent message = ToAgent.newBuilder().setReadLog(question).build();
+        return ask(nodeId, session, pieces, request, message);
     }
 
     @Override
@@ -91,7 +93,8 @@ final class LogQuestions implements NodeLogs {
                         .setMostBytes(asked.mostBytes())
                         .setWhole(asked.whole())
                         .build();
-        return ask(session, lines, request, ToAgent.newBuilder().setReadLines(question).build());
+        ToAgent message = ToAgent.newBuilder().setReadLines(question).build();
+        return ask(asked.nodeId(), session, lines, request, message);
     }
 
     void answered(LogChunk m) {

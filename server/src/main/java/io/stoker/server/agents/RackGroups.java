@@ -19,8 +19,14 @@ final class RackGroups {
 
     private static final int NOBODY = -1;
 
+    private static final int SILENT_PERIODS = 2;
+
+    /// A new aggregator names its port after a round trip, which is long when the leader is busy.
+    /// Replacing it meanwhile would leave the group without one just when it is needed.
+    private static final int OPENING_PERIODS = 10;
+
     private final int leastNodes;
-    private final long patienceMillis;
+    private final long periodMillis;
     private final List<Group> groups = new ArrayList<>();
     private final Map<Integer, Member> members = new HashMap<>();
 
@@ -45,17 +51,20 @@ final class RackGroups {
         private int aggregator = NOBODY;
         private String address = "";
 
-        /// When the aggregator was chosen, or last said where it listens.
+        /// When a node of the group was last heard.
         private long heardAt;
+
+        /// Since the aggregator was chosen, or last said where it listens.
+        private long silentMillis;
 
         Group(String block) {
             this.block = block;
         }
 
-        void choose(int nodeId, long now) {
+        void choose(int nodeId) {
             aggregator = nodeId;
             address = "";
-            heardAt = now;
+            silentMillis = 0;
         }
     }
 
@@ -63,7 +72,7 @@ final class RackGroups {
     /// @param heartbeatMillis time between two heartbeats of a node
     RackGroups(int leastNodes, long heartbeatMillis) {
         this.leastNodes = Math.max(2, leastNodes);
-        this.patienceMillis = 2 * heartbeatMillis;
+        this.periodMillis = heartbeatMillis;
     }
 
     /// A node spoke. It becomes its group's aggregator if there is none, or only a silent one.
@@ -73,19 +82,23 @@ final class RackGroups {
     synchronized Duty heard(int nodeId, NodeSpec node, String aggregatesAt, long now) {
         Group group = members.computeIfAbsent(nodeId, _ -> join(node)).group();
         if (group.nodes < leastNodes) {
-            group.choose(NOBODY, now);
+            group.choose(NOBODY);
             return new Direct();
         }
-        boolean vacant = group.aggregator == NOBODY || now - group.heardAt > patienceMillis;
+        // If the whole group was silent for longer, it was the leader that paused.
+        group.silentMillis += Math.clamp(now - group.heardAt, 0, periodMillis);
+        group.heardAt = now;
+        int periods = group.address.isEmpty() ? OPENING_PERIODS : SILENT_PERIODS;
+        boolean vacant = group.aggregator == NOBODY || group.silentMillis > periods * periodMillis;
         if (vacant && group.aggregator != nodeId) {
-            group.choose(nodeId, now);
+            group.choose(nodeId);
         }
         if (group.aggregator != nodeId) {
             return group.address.isEmpty() ? new Direct() : new Through(group.address);
         }
         group.address = aggregatesAt;
         if (!aggregatesAt.isEmpty()) {
-            group.heardAt = now;
+            group.silentMillis = 0;
         }
         return new Aggregate();
     }
@@ -113,7 +126,7 @@ final class RackGroups {
         group.nodesByRack.merge(member.rack(), -1, Integer::sum);
         group.nodesByRack.remove(member.rack(), 0);
         if (group.aggregator == nodeId) {
-            group.choose(NOBODY, 0);
+            group.choose(NOBODY);
         }
         if (--group.nodes == 0) {
             groups.remove(group);

@@ -1,10 +1,12 @@
 package io.stoker.server.agents;
 
 import io.stoker.model.NodeState;
+import io.stoker.protocol.proto.ToAgent;
 import io.stoker.server.view.Views;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,8 @@ final class Reconnects {
 
     /// An agent whose description has changed closes its stream and opens another at once.
     private static final long RETURN_SECONDS = 2;
+
+    private static final long REPEAT_SECONDS = 1;
 
     private final Map<Integer, AgentSession> sessions;
     private final Views views;
@@ -65,9 +69,25 @@ final class Reconnects {
         return sessions.remove(nodeId, session);
     }
 
-    /// {@return a node's session, without waiting}
-    @Nullable AgentSession present(int nodeId) {
-        return sessions.get(nodeId);
+    /// Sends a request, and again on each new stream of the node until `answer` is done: an agent
+    /// that registers again drops what was still on its way to it.
+    void ask(int nodeId, AgentSession session, ToAgent request, Future<?> answer) {
+        session.send(request);
+        watch(nodeId, session, request, answer);
+    }
+
+    private void watch(int nodeId, AgentSession asked, ToAgent request, Future<?> answer) {
+        CompletableFuture.delayedExecutor(REPEAT_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> {
+                    if (answer.isDone()) {
+                        return;
+                    }
+                    AgentSession present = sessions.getOrDefault(nodeId, asked);
+                    if (present != asked) {
+                        present.send(request);
+                    }
+                    watch(nodeId, present, request, answer);
+                });
     }
 
     /// {@return a node's session, if it is connected} Blocks only shortly after an election, or

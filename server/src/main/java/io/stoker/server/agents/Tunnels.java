@@ -12,7 +12,6 @@ import io.stoker.server.port.TunnelRequest;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 final class Tunnels {
 
     private static final int TIMEOUT_SECONDS = 10;
-    private static final int REPEAT_SECONDS = 1;
     private static final int SECRET_BYTES = 24;
 
     private final Reconnects sessions;
@@ -53,27 +51,9 @@ final class Tunnels {
                                         .setRank(request.rank())
                                         .setArgument(request.argument()))
                         .build();
-        session.send(order);
-        repeatIfLost(request.nodeId(), session, order, opened);
+        sessions.ask(request.nodeId(), session, order, opened);
         return opened.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .whenComplete((_, _) -> waiting.remove(secret));
-    }
-
-    /// An agent that registers again drops what was still on its way to it.
-    private void repeatIfLost(
-            int nodeId, AgentSession asked, ToAgent order, CompletableFuture<Duplex> opened) {
-        CompletableFuture.delayedExecutor(REPEAT_SECONDS, TimeUnit.SECONDS)
-                .execute(() -> {
-                    if (opened.isDone()) {
-                        return;
-                    }
-                    AgentSession present =
-                            Objects.requireNonNullElse(sessions.present(nodeId), asked);
-                    if (present != asked) {
-                        present.send(order);
-                    }
-                    repeatIfLost(nodeId, present, order, opened);
-                });
     }
 
     static TunnelStream stream(StreamObserver<TunnelBytes> toAgent) {

@@ -72,19 +72,21 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
     }
 
     @Test
-    void aRequestForATunnelIsRepeatedOnItsNextStream() throws Exception {
+    void requestsForATunnelAndALogAreRepeatedOnItsNextStream() throws Exception {
         try (var cluster = new TestCluster()) {
             LiveShell shell = cluster.controller();
             AgentsEndpoint endpoint = endpoint(shell);
             StreamObserver<FromAgent> stream = register(endpoint);
             int node = shell.views().nodeByName("old").orElseThrow().id();
             endpoint.tunnel(new TunnelRequest(node, 7, 1, 0, "exec", ""));
-            ToAgent lost = await(ToAgent::hasOpenTunnel);
+            endpoint.piece(node, 7, 1, 0, 0, 100);
+            Predicate<ToAgent> request = one -> one.hasOpenTunnel() || one.hasReadLog();
+            List<ToAgent> lost = List.of(await(request), await(request));
 
             stream.onCompleted();
             register(endpoint);
 
-            assertThat(await(ToAgent::hasOpenTunnel)).isEqualTo(lost);
+            assertThat(List.of(await(request), await(request))).hasSameElementsAs(lost);
         }
     }
 

@@ -30,6 +30,14 @@ class RackGroupsTest {
         heard(2, "n2:1");
     }
 
+    /// Time passes, in which the leader hears node 1 twice a period.
+    private void hearOthersUntil(long end) {
+        while (now < end) {
+            now += 500;
+            heard(1, "");
+        }
+    }
+
     @Test
     void nodesUseAnAggregatorOnceThereAreEnoughAndItListens() {
         assertThat(List.of(heard(0, ""), heard(1, ""), heard(2, ""), heard(0, "")))
@@ -54,7 +62,8 @@ class RackGroupsTest {
     void oneThatWasPausedFindsItselfReplaced() {
         settle();
 
-        now = 2_001;
+        hearOthersUntil(2_000);
+        now++;
         assertThat(heard(0, "")).isEqualTo(AGGREGATE);
         heard(0, "n0:1");
 
@@ -65,10 +74,30 @@ class RackGroupsTest {
     void oneThatCannotOpenAPortIsReplacedThoughItSpeaks() {
         IntStream.range(0, 3).forEach(node -> heard(node, ""));
 
-        now = 2_001;
+        hearOthersUntil(10_000);
+        now++;
         heard(2, "");
 
         assertThat(heard(1, "")).isEqualTo(AGGREGATE);
+    }
+
+    @Test
+    void aPauseOfTheLeaderReplacesNoAggregator() {
+        settle();
+
+        now = 30_000;
+
+        assertThat(heard(0, "")).isEqualTo(new RackGroups.Through("n2:1"));
+    }
+
+    @Test
+    void aLeaderThatAnswersLateStillGetsAnAggregator() {
+        IntStream.range(0, 3).forEach(node -> heard(node, ""));
+
+        hearOthersUntil(5_000);
+        heard(2, "n2:1");
+
+        assertThat(heard(0, "")).isEqualTo(new RackGroups.Through("n2:1"));
     }
 
     @Test
