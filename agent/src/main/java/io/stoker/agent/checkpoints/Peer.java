@@ -73,7 +73,10 @@ final class Peer implements CheckpointSource, AutoCloseable {
         try {
             return call.run(stub.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS));
         } catch (StatusRuntimeException failed) {
-            throw new IOException("node at %s: %s".formatted(endpoint, failed.getStatus()), failed);
+            // The text of the status itself would include a stack trace.
+            String cause = failed.getCause() == null ? "" : ": " + failed.getCause().getMessage();
+            throw new IOException(
+                    "node at %s: %s%s".formatted(endpoint, failed.getMessage(), cause), failed);
         }
     }
 

@@ -9,6 +9,7 @@ import io.stoker.agent.store.Origin;
 import io.stoker.agent.store.StoreSettings;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,15 @@ class PeerServerTest {
                         .hasMessageContaining(
                                 "expected the secret that nodes of this cluster have");
             }
+        }
+    }
+
+    @Test
+    void aNodeThatIsDownIsReportedInOneLine() throws IOException {
+        try (Peer peer = new Peer("127.0.0.1:" + FreePorts.next(), secret)) {
+            assertThatThrownBy(() -> peer.manifest(new ContentId(1, 2, 3, 4)))
+                    .hasMessageContaining("Connection refused")
+                    .hasMessageNotContaining("\n");
         }
     }
 
