@@ -7,12 +7,15 @@ import io.stoker.bench.rig.LiveAgent;
 import io.stoker.bench.rig.LiveCluster;
 import io.stoker.bench.rig.Submitter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 
 /// How throughput grows as real agents join one controller. Each agent is a process with one slot,
 /// and each job a process that sleeps, so one machine can stand for many.
@@ -81,9 +84,25 @@ public final class AgentsBenchmark implements Benchmark {
             return result(
                     parameters, rate, cluster.sinceLaunchSeconds(), cluster.cpuSeconds(), rows);
         } finally {
-            for (LiveAgent agent : agents) {
-                agent.close();
-            }
+            closeAll(agents);
+        }
+    }
+
+    /// Side by side, because each waits some seconds for its controller before it stops.
+    private static void closeAll(List<LiveAgent> agents) {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            agents.stream()
+                    .map(agent -> CompletableFuture.runAsync(() -> close(agent), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    private static void close(LiveAgent agent) {
+        try {
+            agent.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
