@@ -94,7 +94,7 @@ class RackGroupsTest {
     void aLeaderThatAnswersLateStillGetsAnAggregator() {
         IntStream.range(0, 3).forEach(node -> heard(node, ""));
 
-        hearOthersUntil(5_000);
+        hearOthersUntil(4_000);
         heard(2, "n2:1");
 
         assertThat(heard(0, "")).isEqualTo(new RackGroups.Through("n2:1"));
