@@ -71,7 +71,7 @@ final class PublicReasons {
                 .flatMap(one -> one.attempts().stream())
                 .filter(attempt -> attempt.number() == number)
                 .findFirst()
-                .flatMap(attempt -> ofFirstFailure(attempt, cause))
+                .flatMap(attempt -> ofFailedWorker(attempt, cause))
                 .orElseGet(() -> describe(cause, 0, "a node"));
     }
 
@@ -84,15 +84,25 @@ final class PublicReasons {
         return ofAttempt(job, last, cause, message);
     }
 
-    private Optional<String> ofFirstFailure(AttemptImage attempt, Cause cause) {
+    private Optional<String> ofFailedWorker(AttemptImage attempt, Cause cause) {
+        // Times alone cannot tell: the peers that a failure stops may exit in the same millisecond.
+        Comparator<WorkerImage> quotedThenEarliest =
+                Comparator.comparing((WorkerImage worker) -> !isQuoted(attempt, worker))
+                        .thenComparingLong(WorkerImage::exitedAt);
         return attempt.workers().stream()
                 .filter(worker -> worker.member() && worker.exitedAt() <= attempt.endedAt())
                 .filter(worker -> worker.exit().filter(exit -> exit.cause() == cause).isPresent())
-                .min(Comparator.comparingLong(WorkerImage::exitedAt))
+                .min(quotedThenEarliest)
                 .map(worker ->
                         rank(attempt, worker)
                                 + describe(
                                         cause, worker.exit().orElseThrow().code(), node(worker)));
+    }
+
+    /// {@return whether the attempt's message quotes this worker's exit}
+    private static boolean isQuoted(AttemptImage attempt, WorkerImage worker) {
+        return attempt.message()
+                .endsWith(rank(attempt, worker) + worker.exit().orElseThrow().message());
     }
 
     private static String rank(AttemptImage attempt, WorkerImage worker) {

@@ -11,10 +11,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.Input;
 import io.stoker.control.service.GatewayReport;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.AttemptImageBuilder;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobImageBuilder;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RetryRules;
 import io.stoker.model.RunningWorker;
@@ -24,6 +27,8 @@ import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.Subject;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerImage;
+import io.stoker.model.WorkerImageBuilder;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.server.TestWaits;
@@ -135,6 +140,34 @@ class GuardedReadsTest {
         assertThat(shown.attempts().getFirst().workers().getLast().exit().orElseThrow().message())
                 .isEqualTo(text.replace("node n1", "its node"));
         assertThat(shown.message()).isEqualTo(shown.state().terminal() ? "rank 1: " + text : "");
+    }
+
+    @Test
+    void othersReadTheFailedRankWhenItsPeerStopsInTheSameMillisecond() {
+        long gang = c.submit(JOB.withWorkers(2).withRetries(RetryRules.NONE));
+        c.run(gang);
+        c.cluster.exit(gang, 1, 1);
+        JobImage job =
+                TestWaits.await()
+                        .until(
+                                () -> c.all.job(gang).orElseThrow(),
+                                one ->
+                                        one.attempts().getFirst().workers().getFirst().exitedAt()
+                                                > 0);
+        AttemptImage attempt = job.attempts().getFirst();
+        List<WorkerImage> atOnce =
+                attempt.workers().stream()
+                        .map(one ->
+                                WorkerImageBuilder.builder(one).exitedAt(attempt.endedAt()).build())
+                        .toList();
+        AttemptImage tied = AttemptImageBuilder.builder(attempt).workers(atOnce).build();
+        JobImage ended = JobImageBuilder.builder(job).attempts(List.of(tied)).build();
+
+        String shown =
+                new PublicReasons(c.all)
+                        .ofJob(Optional.of(ended), Cause.USER_ERROR, attempt.message());
+
+        assertThat(shown).isEqualTo("rank 1: exit code 1");
     }
 
     @Test
