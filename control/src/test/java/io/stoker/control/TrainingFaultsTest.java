@@ -7,11 +7,14 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.FailureRules;
+import io.stoker.model.FaultKind;
+import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
 import io.stoker.model.Order;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.StopRules;
 import io.stoker.model.TopologyRules;
@@ -42,10 +45,18 @@ class TrainingFaultsTest {
     private long id;
 
     private void run(JobSpec spec) {
+        join(spec.places());
+        start(spec);
+    }
+
+    private void join(int nodes) {
         t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
-        for (int node = 0; node < spec.places(); node++) {
+        for (int node = 0; node < nodes; node++) {
             t.joinReal("n" + node, 1, 0);
         }
+    }
+
+    private void start(JobSpec spec) {
         id =
                 t.submit(
                         new WorkerRetries(1, 0, 600_000)
@@ -170,6 +181,23 @@ class TrainingFaultsTest {
                 .extracting(one -> one.nodeId() + " " + one.wanted())
                 .containsExactly("4 true", "1 true", "1 false");
         assertThat(t.stateOf(queued)).isEqualTo(JobState.PENDING);
+    }
+
+    /// The last spare is on node 4, which is on probation. The failed worker is on node 1.
+    @ParameterizedTest
+    @CsvSource({"record, 1, 4", "record, 2, 5", "act, 1, 1"})
+    void aWarmSpareOnProbationComesBeforeAColdStart(String health, int spares, int node) {
+        join(4 + spares);
+        t.ask(new Command.SetPolicy(t.now, PolicySpec.NEW_CLUSTER.withHealth(health), "ada"));
+        var error = new FaultReport(FaultKind.GPU_ERROR, 0, false, "Xid 79");
+        var fault = (Outcome.Done) t.ask(new Command.ReportFault(t.now, 4, error));
+        t.ask(new Command.ClearFault(t.now, fault.subject(), "ada"));
+        start(WARM.withTopology(SPARE.withSpares(spares)));
+        assertThat(t.ordersOf(Order.WarmSpare.class).getLast().nodeId()).isEqualTo(4);
+
+        t.exit(id, 1, WorkerExit.ofCode(137));
+
+        assertThat(t.ordersOf(Order.StartWorker.class).getLast().nodeId()).isEqualTo(node);
     }
 
     @ParameterizedTest

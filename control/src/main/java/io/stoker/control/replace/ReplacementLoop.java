@@ -296,7 +296,9 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
         }
         nodes.removeIf(node -> state.node(node) == null);
         List<Integer> failedOn = List.copyOf(nodes);
-        state.free().risky().stream().filter(node -> state.node(node) != null).forEach(nodes::add);
+        SuccessorPlanner.takenLast(attempt, state).stream()
+                .filter(node -> state.node(node) != null)
+                .forEach(nodes::add);
         return Stream.of(List.copyOf(nodes), failedOn, List.<Integer>of()).distinct().toList();
     }
 }

@@ -98,6 +98,23 @@ final class SuccessorPlanner {
         return !nodes.isEmpty();
     }
 
+    /// {@return the nodes that this gang's successors take last} Spares often wait on a repaired
+    /// node, and a cold start costs more than the risk of its probation.
+    static List<Integer> takenLast(Attempt attempt, ClusterState state) {
+        List<Integer> risky = state.free().risky();
+        if (risky.isEmpty()
+                || state.policy().actsOnHealth()
+                || !ReplacementDecisions.prefersSpares(state, attempt)) {
+            return risky;
+        }
+        List<Integer> spares =
+                attempt.spares().stream()
+                        .filter(Worker::holding)
+                        .map(one -> one.allocation().nodeId())
+                        .toList();
+        return risky.stream().filter(node -> !spares.contains(node)).toList();
+    }
+
     /// Plans the successors of one group.
     ///
     /// @param avoided nodes that no successor may use

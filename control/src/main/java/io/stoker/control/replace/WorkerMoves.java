@@ -149,7 +149,7 @@ public final class WorkerMoves {
             SuccessorPlanner planner) {
         Node node = Objects.requireNonNull(state.node(worker.allocation().nodeId()));
         String reason = why.message(node.spec().name());
-        var avoided = new TreeSet<>(state.free().risky());
+        var avoided = new TreeSet<>(SuccessorPlanner.takenLast(worker.attempt(), state));
         avoided.add(node.id());
         return planner.place(worker.attempt(), group, List.copyOf(avoided), why, reason)
                 || (why == MoveCause.DRAINED || !state.policy().actsOnHealth())
