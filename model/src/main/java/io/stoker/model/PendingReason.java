@@ -550,7 +550,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "nodes are held by reservation %s %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+            return "reservation %s holds nodes or GPUs that it could use, %s"
                     .formatted(name, ReasonText.span(from, until));
         }
     }
@@ -566,7 +566,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "nodes are in maintenance (%s) %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+            return "maintenance window %s covers nodes or GPUs that it could use, %s"
                     .formatted(name, ReasonText.span(from, until));
         }
     }

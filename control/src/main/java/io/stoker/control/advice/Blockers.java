@@ -33,7 +33,6 @@ final class Blockers {
     List<Advice.Blocker> of(PendingJob job, PendingReason reason, Obstacles obstacles) {
         return switch (reason) {
             case PendingReason.Dependency no -> jobs(numbers(no.rules()));
-            case PendingReason.DependencyNeverSatisfied no -> jobs(numbers(no.rules()));
             case PendingReason.Priority no -> jobs(List.of(no.aheadJobId()));
             case PendingReason.QueueLimit no -> running(gang -> inQueue(gang, no.queue()));
             case PendingReason.QueueQuota no -> running(gang -> inQueue(gang, no.queue()));
@@ -54,6 +53,7 @@ final class Blockers {
             case PendingReason.PreemptionInProgress _ ->
                     running(gang -> !gang.live() && standsOnClaim(gang, job.jobId()));
             case PendingReason.Held _,
+                    PendingReason.DependencyNeverSatisfied _,
                     PodJob.Waiting _,
                     PendingReason.Paused _,
                     PendingReason.QueuePaused _,
@@ -123,7 +123,7 @@ final class Blockers {
         List<Advice.Blocker> found = new ArrayList<>();
         for (long number : numbers) {
             Job job = ArrayDecisions.find(fork, number);
-            if (job != null && found.size() < MOST) {
+            if (job != null && !job.state().terminal() && found.size() < MOST) {
                 found.add(
                         fork.scheduling()
                                 .running()

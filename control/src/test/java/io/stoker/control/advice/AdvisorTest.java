@@ -11,6 +11,9 @@ import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.DependencyRules.Condition;
+import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.Draws;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
@@ -23,7 +26,9 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.testing.SeededRange;
 import io.stoker.testing.Seeds;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class AdvisorTest {
@@ -127,6 +132,29 @@ class AdvisorTest {
                 .containsExactly("JobHeldUser", "Resources");
         assertThat(advise(large).whatWouldHelp())
                 .contains(new Advice.Help("release, workers: 1", 0));
+    }
+
+    @Test
+    void aFinishedJobBlocksNoneThatDependsOnIt() {
+        theatre.joinReal("n1", 2, 0);
+        long done = theatre.submit(JobSpec.named("done"));
+        long runs = theatre.submit(JobSpec.named("runs"));
+        long both = theatre.submit(dependent(Kind.AFTEROK, done, runs));
+        long never = theatre.submit(dependent(Kind.AFTERNOTOK, done));
+        theatre.exit(done, 0, WorkerExit.SUCCESS);
+
+        assertThat(advise(both).blockers()).extracting(Advice.Blocker::jobId).containsExactly(runs);
+        assertThat(advise(never).reason())
+                .containsInstanceOf(PendingReason.DependencyNeverSatisfied.class);
+        assertThat(advise(never).blockers()).isEmpty();
+    }
+
+    private static JobSpec dependent(Kind kind, long... jobs) {
+        List<Condition> all =
+                LongStream.of(jobs).mapToObj(id -> new Condition(kind, id, 0)).toList();
+        return JobSpec.named("waits").toBuilder()
+                .dependencies(new DependencyRules(false, all))
+                .build();
     }
 
     @Test

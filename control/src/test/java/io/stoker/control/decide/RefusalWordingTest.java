@@ -59,7 +59,8 @@ class RefusalWordingTest {
         String window =
                 " from "
                         + EPOCH
-                        + " on; a job that ends before it begins may start: %s `time.limit` or `time.expected`";
+                        + " on; a job that ends before it begins may start: say `time.limit` or `time.expected`";
+        String covered = " nodes or GPUs that it could use, from " + EPOCH + " on";
         return Stream.of(
                 arguments(
                         new PendingReason.BudgetExhausted("q", 0, 8 * HOUR, HOUR, 8 * HOUR, 0, 0),
@@ -75,12 +76,12 @@ class RefusalWordingTest {
                                 + EPOCH),
                 arguments(
                         new PendingReason.ReservedForOthers("r", 0, Long.MAX_VALUE),
-                        "nodes are held by reservation r" + window.formatted("set"),
-                        "room is kept by reservation r" + window.formatted("say")),
+                        "reservation r holds" + covered,
+                        "room is kept by reservation r" + window),
                 arguments(
                         new PendingReason.MaintenanceWindow("m", 0, Long.MAX_VALUE),
-                        "nodes are in maintenance (m)" + window.formatted("set"),
-                        "room is in maintenance (m)" + window.formatted("say")));
+                        "maintenance window m covers" + covered,
+                        "room is in maintenance (m)" + window));
     }
 
     @ParameterizedTest

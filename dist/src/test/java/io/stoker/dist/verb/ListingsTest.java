@@ -62,6 +62,14 @@ class ListingsTest {
     }
 
     @Test
+    void anArrayThatHasStartedShowsNoTimeOfItsOwn() {
+        String tasks = "\"tasks\":{\"count\":2,\"running\":2},";
+        server.on(ACTIVE, Jobs.list(Jobs.job(12, "sweep", "RUNNING", tasks)));
+
+        assertThat(shell.run("jobs").out()).contains(" -/- ", "2 run, 0 wait");
+    }
+
+    @Test
     void saysHowToSeeFinishedJobsWhenNoneWaits() {
         server.on(ACTIVE, Jobs.list());
 

@@ -127,9 +127,12 @@ final class JobColumns {
         JobStatus status = job.status();
         boolean ran = status.startedAt() != null && !status.state().equals("PENDING");
         Double limit = job.spec().time().limitSeconds();
-        return Spans.clock((long) (ran ? status.runSeconds() : status.waitSeconds()))
-                + "/"
-                + (limit == null ? "-" : Spans.clock(limit.longValue()));
+        // Only an array's tasks have a run time.
+        String time =
+                status.tasks() != null && !status.state().equals("PENDING")
+                        ? "-"
+                        : Spans.clock((long) (ran ? status.runSeconds() : status.waitSeconds()));
+        return time + "/" + (limit == null ? "-" : Spans.clock(limit.longValue()));
     }
 
     private static String nodesOrReason(JobStatus status) {

@@ -138,7 +138,10 @@ public final class WhyVerb extends NamedVerb {
         if (why.decision() != null) {
             out.println("  last decision: stoker decision %s".formatted(why.decision()));
         }
-        OutlookText.printStart(why.estimate(), session);
+        WaitReason primary = why.primary();
+        if (primary == null || !primary.reason().equals("DependencyNeverSatisfied")) {
+            OutlookText.printStart(why.estimate(), session);
+        }
         OutlookText.printAdvice(
                 Cells.items(why.blockers()), Cells.items(why.whatWouldHelp()), session);
         why.history()

@@ -85,13 +85,29 @@ public final class WhyShape {
 
     /// {@return the scheduler's reason, followed by the others that the fork found}
     private List<WaitReason> reasons(JobImage job, PendingReason primary, Optional<Advice> advice) {
-        String message = primary.message() + FullDisks.note(primary, job.spec(), views.nodes());
+        String message =
+                primary.message()
+                        + FullDisks.note(primary, job.spec(), views.nodes())
+                        + windowNote(primary);
         List<WaitReason> all = new ArrayList<>(List.of(new WaitReason(primary.code(), message)));
         advice.stream()
                 .flatMap(tried -> tried.reasons().stream())
                 .filter(more -> !more.code().equals(primary.code()))
                 .forEach(more -> all.add(AdviceShape.reason(more)));
         return all;
+    }
+
+    /// A time limit helps only before a window begins.
+    private String windowNote(PendingReason reason) {
+        long beginsAt =
+                switch (reason) {
+                    case PendingReason.MaintenanceWindow window -> window.from();
+                    case PendingReason.ReservedForOthers window -> window.from();
+                    default -> 0;
+                };
+        return beginsAt > now
+                ? "; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+                : "";
     }
 
     /// A mistyped path looks like a node's fault until the other nodes have had room to try it.

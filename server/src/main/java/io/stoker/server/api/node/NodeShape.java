@@ -34,12 +34,14 @@ public final class NodeShape {
     private final Places places;
     private final long now;
     private final String version;
+    private final OpenMaintenance maintenance;
 
     NodeShape(Views views, Places places, long now) {
         this.views = views;
         this.places = places;
         this.now = now;
         this.version = ChangeScope.version(views);
+        this.maintenance = new OpenMaintenance(views.reservations());
     }
 
     /// Where a GPU stands. The order of the constants is the code in the heatmap.
@@ -146,7 +148,7 @@ public final class NodeShape {
                 SuspendedNode.is(image) ? "SUSPENDED" : image.state().name(),
                 display(image),
                 Json.time(image.stateSince()),
-                stateReason(image),
+                maintenance.addTo(stateReason(image), image),
                 image.drained(),
                 image.drainReason(),
                 Json.time(heardAt),
