@@ -16,6 +16,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
 import io.stoker.model.interactive.Interactive;
+import io.stoker.model.reason.ReasonText;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
@@ -189,8 +190,7 @@ final class AttemptDecisions {
         String message =
                 attempt.size() == 1
                         ? end.message()
-                        : "rank %d: %s"
-                                .formatted(attempt.roster().rankOf(worst.rank()), end.message());
+                        : ReasonText.ofRank(attempt.roster().rankOf(worst.rank()), end.message());
         var failure =
                 FailureDecisions.judge(
                         state, at, attempt, end, message, worst.allocation().nodeId());

@@ -34,6 +34,11 @@ public final class ReasonText {
                         until == Long.MAX_VALUE ? "on" : "to " + Instant.ofEpochMilli(until));
     }
 
+    /// {@return a worker's message as its gang's attempt quotes it}
+    public static String ofRank(int rank, String message) {
+        return "rank %d: %s".formatted(rank, message);
+    }
+
     /// @param max with its unit
     public static String limit(String max, String used, String wanted) {
         return "has a limit of %s%s; this job needs %s"

@@ -8,6 +8,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.reason.ReasonText;
 import io.stoker.server.view.Views;
 import io.stoker.spec.sbatch.SignalNames;
 import java.util.Comparator;
@@ -94,21 +95,22 @@ final class PublicReasons {
                 .filter(worker -> worker.exit().filter(exit -> exit.cause() == cause).isPresent())
                 .min(quotedThenEarliest)
                 .map(worker ->
-                        rank(attempt, worker)
-                                + describe(
-                                        cause, worker.exit().orElseThrow().code(), node(worker)));
+                        withRank(
+                                attempt,
+                                worker,
+                                describe(cause, worker.exit().orElseThrow().code(), node(worker))));
     }
 
-    /// {@return whether the attempt's message quotes this worker's exit}
+    /// {@return whether the attempt's message is a copy of this worker's}
     private static boolean isQuoted(AttemptImage attempt, WorkerImage worker) {
-        return attempt.message()
-                .endsWith(rank(attempt, worker) + worker.exit().orElseThrow().message());
+        String own = worker.exit().orElseThrow().message();
+        return attempt.message().equals(withRank(attempt, worker, own));
     }
 
-    private static String rank(AttemptImage attempt, WorkerImage worker) {
+    private static String withRank(AttemptImage attempt, WorkerImage worker, String text) {
         return attempt.workers().size() == 1
-                ? ""
-                : "rank %d: ".formatted(attempt.roster().rankOf(worker.allocation().rank()));
+                ? text
+                : ReasonText.ofRank(attempt.roster().rankOf(worker.allocation().rank()), text);
     }
 
     private String node(WorkerImage worker) {

@@ -83,6 +83,25 @@ class EstimatesTest {
     }
 
     @Test
+    void aJobWhoseDependencyCannotBeMetHasNoEstimate() {
+        try (StartForecasts _ = StartForecasts.start(server.cluster.controller())) {
+            long done = server.submit(LONG);
+            server.untilState(done, "RUNNING");
+            long never =
+                    server.submit("{\"run\":\"x\",\"dependencies\":\"afternotok:" + done + "\"}");
+            server.cluster.exit(done, 0, 0);
+            server.untilState(server.submit(LONG), "RUNNING");
+            long waits = server.submit(LONG);
+
+            server.until("/api/v1/jobs/" + waits, job -> job.at("/status/estimate").isObject());
+            JsonNode why = server.get("/api/v1/jobs/" + never + "/why").json();
+
+            assertThat(why.at("/primary/reason").asText()).isEqualTo("DependencyNeverSatisfied");
+            assertThat(why.at("/estimate").isObject()).isFalse();
+        }
+    }
+
+    @Test
     @Timeout(60)
     void aBurstWaitsInLineAndWhatIsTooMuchIsToldToComeAgain() throws Exception {
         server.untilState(server.submit(LONG), "RUNNING");

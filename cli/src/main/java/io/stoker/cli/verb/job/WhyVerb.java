@@ -138,10 +138,7 @@ public final class WhyVerb extends NamedVerb {
         if (why.decision() != null) {
             out.println("  last decision: stoker decision %s".formatted(why.decision()));
         }
-        WaitReason primary = why.primary();
-        if (primary == null || !primary.reason().equals("DependencyNeverSatisfied")) {
-            OutlookText.printStart(why.estimate(), session);
-        }
+        OutlookText.printStart(why.estimate(), session);
         OutlookText.printAdvice(
                 Cells.items(why.blockers()), Cells.items(why.whatWouldHelp()), session);
         why.history()

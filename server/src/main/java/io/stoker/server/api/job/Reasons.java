@@ -21,8 +21,11 @@ public final class Reasons {
     }
 
     /// {@return whether a forecast can tell the job's start} It knows nothing of nodes that are not
-    /// there yet.
+    /// there yet, or of a change to a dependency that can no longer be met.
     public static boolean foreseeable(Views views, JobImage job) {
-        return !(of(views, job) instanceof PendingReason.NodesResuming);
+        return switch (of(views, job)) {
+            case PendingReason.NodesResuming _, PendingReason.DependencyNeverSatisfied _ -> false;
+            default -> true;
+        };
     }
 }
