@@ -9,6 +9,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.QueueTiers;
+import io.stoker.scheduler.cost.LimitReached.Kind;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserRank;
 import io.stoker.scheduler.running.UserUse;
@@ -26,7 +27,36 @@ public record QueueRules(Capacity cluster) {
 
     public boolean limitsAllow(JobSpec job) {
         return queues(job).noneMatch(QueueSpec::paused)
-                && withinLimits(job, 1, cluster.gpuMilli(job));
+                && withinLimits(job, 1, cluster.gpuMilli(job))
+                && queues(job).allMatch(queue -> amountsAllow(queue, job));
+    }
+
+    /// Storage counts scratch space alone here, without checkpoints.
+    private boolean amountsAllow(QueueSpec queue, JobSpec job) {
+        for (Kind kind : Kind.values()) {
+            long wanted =
+                    job.roles().isEmpty()
+                            ? cluster.size(job) * kind.of(job.worker())
+                            : kind.of(job);
+            long max = kind.max(queue.limits());
+            if (wanted > 0 && max > 0 && held(queue, kind) + wanted > max) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private long held(QueueSpec queue, Kind kind) {
+        return cluster.holders().stream()
+                .filter(one -> JobQueues.of(one.job().spec()).contains(queue.name()))
+                .map(Worker::allocation)
+                .mapToLong(place ->
+                        switch (kind) {
+                            case MEMORY -> place.memoryMib();
+                            case NETWORK -> place.networkMbps();
+                            case STORAGE -> place.scratchMib();
+                        })
+                .sum();
     }
 
     /// {@return whether the limits of the job's queue and user hold with so much more}
