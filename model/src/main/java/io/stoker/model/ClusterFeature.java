@@ -158,7 +158,7 @@ public enum ClusterFeature {
     WORKER_GROWTH(16);
 
     /// The level of each release, from which a cluster may be upgraded.
-    public static final List<Integer> RELEASED_LEVELS = List.of(2, 7, 14, 15);
+    public static final List<Integer> RELEASED_LEVELS = List.of(2, 7, 14, 15, 16);
 
     private final int level;
     private final String description;
