@@ -6,14 +6,19 @@ const KEY = 'stoker-oidc';
 /** @typedef {{issuer: string, clientId: string, authorizationUrl: string, scope: string}} Provider */
 
 /** @param {Uint8Array} bytes */
-const base64url = (bytes) => btoa(String.fromCharCode(...bytes)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+const base64url = (bytes) =>
+  btoa(String.fromCharCode(...bytes))
+    .replaceAll('+', '-')
+    .replaceAll('/', '_')
+    .replaceAll('=', '');
 const random = () => base64url(crypto.getRandomValues(new Uint8Array(32)));
 const redirectUri = () => `${location.origin}/ui/`;
 
 /** @returns {Promise<Provider | undefined>} undefined when the cluster has no issuer */
-export const findProvider = () => get('/api/v1/oidc', undefined).catch((/** @type {Problem} */ problem) => {
-  if (problem.status !== 404 && problem.status !== 0) throw problem;
-});
+export const findProvider = () =>
+  get('/api/v1/oidc', undefined).catch((/** @type {Problem} */ problem) => {
+    if (problem.status !== 404 && problem.status !== 0) throw problem;
+  });
 
 /** @param {Provider} provider */
 export async function redirectTo({ clientId, authorizationUrl, scope }) {
@@ -22,8 +27,13 @@ export async function redirectTo({ clientId, authorizationUrl, scope }) {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(pending.verifier));
   const url = new URL(authorizationUrl);
   const parameters = {
-    response_type: 'code', client_id: clientId, redirect_uri: redirectUri(), scope, state: pending.state,
-    code_challenge: base64url(new Uint8Array(digest)), code_challenge_method: 'S256',
+    response_type: 'code',
+    client_id: clientId,
+    redirect_uri: redirectUri(),
+    scope,
+    state: pending.state,
+    code_challenge: base64url(new Uint8Array(digest)),
+    code_challenge_method: 'S256',
   };
   for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
   location.assign(url);
@@ -44,7 +54,9 @@ export async function redeem() {
   const code = answer.get('code');
   const expected = answer.get('state') === state;
   if (!code || !expected) {
-    const detail = expected ? `The issuer answered: ${answer.get('error_description') ?? answer.get('error')}` : 'It did not begin in this tab. Sign in again.';
+    const detail = expected
+      ? `The issuer answered: ${answer.get('error_description') ?? answer.get('error')}`
+      : 'It did not begin in this tab. Sign in again.';
     throw new Problem(401, { title: 'The sign-in was refused', detail });
   }
   return await post('/api/v1/oidc/tokens', { code, verifier, redirectUri: redirectUri() });

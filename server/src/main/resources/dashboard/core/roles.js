@@ -39,10 +39,12 @@ export const mayChange = (spec) => maySubmit() && mayReadLog(spec);
 export const mayReadFiles = (spec) => mayChange(spec) && (mayAdminister() || spec.user === who()?.user);
 
 /** @param {{spec: {user: string, queue: string}, status: {heldBy: string | null}}} job */
-export const mayRelease = ({ spec, status }) => mayChange(spec) && (atLeast('operator') || status.heldBy === who()?.user);
+export const mayRelease = ({ spec, status }) =>
+  mayChange(spec) && (atLeast('operator') || status.heldBy === who()?.user);
 
 /** @param {{user: string, role: string, queues: string[]}} token */
-export const mayRevoke = ({ user, role, queues }) => atLeast(user === who()?.user ? role : 'admin') && (queues.length ? queues.every(mayUse) : seesAll());
+export const mayRevoke = ({ user, role, queues }) =>
+  atLeast(user === who()?.user ? role : 'admin') && (queues.length ? queues.every(mayUse) : seesAll());
 
 export const myToken = () => who()?.token;
 

@@ -6,10 +6,12 @@ const HOUR_MILLIS = 3_600_000;
 export const dayStart = () => (Math.floor(now() / HOUR_MILLIS) - 23) * HOUR_MILLIS;
 
 /** @param {number} value */
-export const amount = (value) => (value > 0 && value < 0.005 ? '<0.01' : count(Number(trim(value, value < 10 ? 2 : 0))));
+export const amount = (value) =>
+  value > 0 && value < 0.005 ? '<0.01' : count(Number(trim(value, value < 10 ? 2 : 0)));
 
 /**
  * @param {number | null | undefined} value
  * @param {string} [unit]
  */
-export const measured = (value, unit = '') => (typeof value === 'number' ? `${amount(value)} ${unit}`.trim() : 'not measured');
+export const measured = (value, unit = '') =>
+  typeof value === 'number' ? `${amount(value)} ${unit}`.trim() : 'not measured';

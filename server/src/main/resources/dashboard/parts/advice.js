@@ -15,18 +15,28 @@ const fromNow = (time) => (time ? `in ${duration((Date.parse(time) - now()) / 10
 
 /** @param {Start} start */
 const expectedStart = ({ p10, p50, p90, basis, ageSeconds }) => html`<h3>Expected start</h3>
-  <p data-estimate><b>${fromNow(p50)}</b>${p50 ? html`, at ${moment(Math.max(now(), Date.parse(p50)))}
-    <span class="muted">(P10 ${fromNow(p10)}, P90 ${fromNow(p90)})</span>` : nothing}</p>
+  <p data-estimate><b>${fromNow(p50)}</b>${
+    p50
+      ? html`, at ${moment(Math.max(now(), Date.parse(p50)))}
+    <span class="muted">(P10 ${fromNow(p10)}, P90 ${fromNow(p90)})</span>`
+      : nothing
+  }</p>
   <details class="faint"><summary>Forecast made ${duration(ageSeconds)} ago</summary>${basis}</details>`;
 
 /** @param {Blocker[]} blockers */
-const blockerTable = (blockers) => html`<h3>Blocked by</h3><div class="table-wrap capped" tabindex="0"><table data-blockers>
+const blockerTable = (
+  blockers,
+) => html`<h3>Blocked by</h3><div class="table-wrap capped" tabindex="0"><table data-blockers>
   <thead><tr><th>Job</th><th>User</th><th class="num">GPUs</th><th>Expected to end</th></tr></thead>
-  <tbody>${blockers.map((one) => html`<tr><td><a class="quiet-link mono" href=${link('job', String(one.job))}>${one.job}</a></td>
-    <td class="clip">${one.owner}</td><td class="num">${one.gpus}</td><td>${fromNow(one.expectedRelease)}</td></tr>`)}</tbody></table></div>`;
+  <tbody>${blockers.map(
+    (one) => html`<tr><td><a class="quiet-link mono" href=${link('job', String(one.job))}>${one.job}</a></td>
+    <td class="clip">${one.owner}</td><td class="num">${one.gpus}</td><td>${fromNow(one.expectedRelease)}</td></tr>`,
+  )}</tbody></table></div>`;
 
 /** @param {Remedy[]} remedies */
-const remedyTable = (remedies) => html`<h3>What would help</h3><div class="table-wrap" tabindex="0"><table data-remedies>
+const remedyTable = (
+  remedies,
+) => html`<h3>What would help</h3><div class="table-wrap" tabindex="0"><table data-remedies>
   <thead><tr><th>Change</th><th>Starts</th><th>Who can</th></tr></thead>
   <tbody>${remedies.map((one) => html`<tr><td>${one.change}</td><td>${one.startsIn}</td><td>${one.who}</td></tr>`)}</tbody></table></div>`;
 

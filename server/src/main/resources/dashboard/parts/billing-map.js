@@ -20,7 +20,9 @@ export function billingMap(rows, columns, cells) {
   /** @type {(row: string, column: Column) => unknown} */
   const cell = (row, column) => {
     const usage = cells.get(`${column.key} ${row}`);
-    const amount = usage ? `${usage.costDollars === null ? 'cost unknown' : dollars(usage.costDollars)}, ${trim(usage.gpuHours, 2)} GPU-h` : 'no usage';
+    const amount = usage
+      ? `${usage.costDollars === null ? 'cost unknown' : dollars(usage.costDollars)}, ${trim(usage.gpuHours, 2)} GPU-h`
+      : 'no usage';
     const text = `${row}, ${column.label}: ${column.gap && !usage ? 'not recorded' : amount}`;
     const kind = usage?.costDollars === null ? 'unpriced' : usage ? 'cost' : column.gap ? 'gap' : 'none';
     return html`<i role="img" tabindex=${usage ? 0 : nothing} data-kind=${kind} title=${text} aria-label=${text}

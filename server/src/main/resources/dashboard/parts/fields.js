@@ -10,8 +10,17 @@ export const textField = (name, label, value = '', placeholder = '') => html`<la
  * @param {string[]} choices
  * @param {string} unset the label of the empty choice
  */
-export const choiceField = (name, label, choices, value = '', unset = '') => html`<label class="field"><span>${label}</span><select name=${name}>
+export const choiceField = (
+  name,
+  label,
+  choices,
+  value = '',
+  unset = '',
+) => html`<label class="field"><span>${label}</span><select name=${name}>
   ${choices.map((one) => html`<option value=${one} .selected=${one === value}>${one || unset}</option>`)}</select></label>`;
 
 /** Returns the fields that are not empty. @param {HTMLFormElement} form */
-export const filled = (form) => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value));
+export const filled = (form) =>
+  Object.fromEntries(
+    [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value),
+  );

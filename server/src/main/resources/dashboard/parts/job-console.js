@@ -55,10 +55,12 @@ class JobConsole extends JobPanel {
 
   /** @param {string} text */
   #type(text) {
-    this.#typed = this.#typed.then(() => post(this.#inputUrl, { text })).catch((problem) => {
-      this.#problem = problem;
-      this.requestUpdate();
-    });
+    this.#typed = this.#typed
+      .then(() => post(this.#inputUrl, { text }))
+      .catch((problem) => {
+        this.#problem = problem;
+        this.requestUpdate();
+      });
   }
 
   /** @param {SubmitEvent} event */
@@ -73,12 +75,14 @@ class JobConsole extends JobPanel {
     const ranks = this.job.status.workers.length > 1;
     return html`<section class="panel"><header><h2>Shell</h2></header><div class="body stack">
       ${this.#text ? html`<pre class="log console" tabindex="0">${this.#text}</pre>` : nothing}${problemMark(this.#problem)}
-      ${this.#inputUrl
-        ? html`<form class="row" @submit=${this.#enter}><input class="grow mono" name="line" maxlength="1000" aria-label="Command" autocomplete="off" spellcheck="false">
+      ${
+        this.#inputUrl
+          ? html`<form class="row" @submit=${this.#enter}><input class="grow mono" name="line" maxlength="1000" aria-label="Command" autocomplete="off" spellcheck="false">
           <button class="small">Run</button><button type="button" class="small" @click=${() => this.#type(String.fromCharCode(3))}>Ctrl-C</button>
           <button type="button" class="small" @click=${() => this.#abort?.abort()}>Close</button></form>`
-        : html`<form class="row" @submit=${this.#open}>${ranks ? html`<input name="rank" type="number" min="0" placeholder="rank 0" aria-label="Rank">` : nothing}
-          <button class="small">Open a shell</button></form>`}</div></section>`;
+          : html`<form class="row" @submit=${this.#open}>${ranks ? html`<input name="rank" type="number" min="0" placeholder="rank 0" aria-label="Rank">` : nothing}
+          <button class="small">Open a shell</button></form>`
+      }</div></section>`;
   }
 }
 customElements.define('job-console', JobConsole);

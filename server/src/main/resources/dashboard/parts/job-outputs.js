@@ -29,13 +29,24 @@ class JobOutputs extends JobPanel {
 
   render() {
     // The server's default comes first: the newest worker of rank 0.
-    const workers = [...this.job.status.workers].reverse().sort((a, b) => a.rank - b.rank || Number(b.member) - Number(a.member));
-    const ranks = new Map(workers.map(({ node, rank, memberNumber }) => [node, memberNumber === undefined ? `${rank}` : `m${memberNumber}`]));
+    const workers = [...this.job.status.workers]
+      .reverse()
+      .sort((a, b) => a.rank - b.rank || Number(b.member) - Number(a.member));
+    const ranks = new Map(
+      workers.map(({ node, rank, memberNumber }) => [
+        node,
+        memberNumber === undefined ? `${rank}` : `m${memberNumber}`,
+      ]),
+    );
     const { value, problem } = this.folder;
     return html`<section class="panel"><header><h2>Outputs</h2><span class="grow mono clip-text">${this.path.join('/')}</span>
         ${this.path.length ? html`<button class="small" @click=${() => this.open(this.path.slice(0, -1))}>Up</button>` : nothing}
-        ${ranks.size > 1 ? html`<select aria-label="Node" @change=${(/** @type {{target: HTMLSelectElement}} */ event) => this.open([], event.target.value)}>
-          ${[...ranks].map(([node, rank]) => html`<option value=${rank}>${node}</option>`)}</select>` : nothing}
+        ${
+          ranks.size > 1
+            ? html`<select aria-label="Node" @change=${(/** @type {{target: HTMLSelectElement}} */ event) => this.open([], event.target.value)}>
+          ${[...ranks].map(([node, rank]) => html`<option value=${rank}>${node}</option>`)}</select>`
+            : nothing
+        }
         ${value?.items.length && !value.more ? html`<a class="quiet-link" download href=${this.address('download', this.path)}>Download as ZIP</a>` : nothing}</header>
       <div class="body capped" tabindex="0">${problem ? problemMark(problem) : this.files(value?.items)}</div>
       ${value?.more ? html`<p class="pager hint muted">The first ${count(value.items.length)}. <code>stoker cp</code> copies all.</p>` : nothing}</section>`;
@@ -44,19 +55,25 @@ class JobOutputs extends JobPanel {
   /** @param {Entry[]} [entries] */
   files(entries) {
     if (!entries) return html`<p class="muted">Loading…</p>`;
-    if (!entries.length) return html`<p class="hint muted">No files. What a job writes to <code>$STOKER_OUTPUT_DIR</code> or into its own directory appears here; files in a shared <code>workdir</code> do not.</p>`;
-    return table([
-      ['Name', (one) => this.name(one)],
-      ['Size', (one) => (one.type === 'file' ? bytes(one.bytes) : '–'), 'num'],
-      ['Modified', (one) => dateMark(one.modifiedAt), 'num'],
-    ], entries);
+    if (!entries.length)
+      return html`<p class="hint muted">No files. What a job writes to <code>$STOKER_OUTPUT_DIR</code> or into its own directory appears here; files in a shared <code>workdir</code> do not.</p>`;
+    return table(
+      [
+        ['Name', (one) => this.name(one)],
+        ['Size', (one) => (one.type === 'file' ? bytes(one.bytes) : '–'), 'num'],
+        ['Modified', (one) => dateMark(one.modifiedAt), 'num'],
+      ],
+      entries,
+    );
   }
 
   /** @param {Entry} entry */
   name({ name, type }) {
     const path = [...this.path, name];
-    if (type === 'folder') return html`<button class="plain small name mono" @click=${() => this.open(path)}>${name}/</button>`;
-    return type === 'file' ? html`<a class="quiet-link mono" download href=${this.address('download', path)}>${name}</a>`
+    if (type === 'folder')
+      return html`<button class="plain small name mono" @click=${() => this.open(path)}>${name}/</button>`;
+    return type === 'file'
+      ? html`<a class="quiet-link mono" download href=${this.address('download', path)}>${name}</a>`
       : html`<span class="mono muted" title="a link, pipe, socket or device">${name}</span>`;
   }
 }

@@ -34,7 +34,11 @@ function metric({ metrics }, name) {
 
 /** An array's tasks with their values and last metrics, as `stoker tasks` lists them. */
 class JobTasks extends JobPanel {
-  tasks = new Fresh(this, (/** @type {AbortSignal} */ signal) => get(this.url(`tasks${query({ limit: MAX_TASKS })}`), signal), 5_000);
+  tasks = new Fresh(
+    this,
+    (/** @type {AbortSignal} */ signal) => get(this.url(`tasks${query({ limit: MAX_TASKS })}`), signal),
+    5_000,
+  );
 
   render() {
     const { metadata, spec } = this.job;
@@ -48,7 +52,9 @@ class JobTasks extends JobPanel {
       ['Exit code', (task) => task.exitCode ?? '–', 'num'],
       ...names(tasks, 'values').map((name) => /** @type {Column} */ ([name, (task) => task.values[name], 'mono'])),
       ['Step', (task) => task.step ?? '–', 'num'],
-      ...metrics.slice(0, MAX_METRICS).map((name) => /** @type {Column} */ ([name, (task) => metric(task, name), 'num'])),
+      ...metrics
+        .slice(0, MAX_METRICS)
+        .map((name) => /** @type {Column} */ ([name, (task) => metric(task, name), 'num'])),
     ];
     return html`<section class="panel"><header><h2>Tasks</h2><span class="grow"></span><code class="mono">stoker tasks ${metadata.id}</code></header>
       <div class="body flush">${listing(this.tasks, columns, nothing)}</div>

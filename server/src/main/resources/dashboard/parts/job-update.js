@@ -14,7 +14,8 @@ class JobUpdate extends JobPanel {
   async submit(event) {
     event.preventDefault();
     const form = /** @type {HTMLFormElement} */ (event.target);
-    if (await attempt(`Job ${this.job.metadata.id} changed`, () => post(this.url('update'), filled(form)))) form.reset();
+    if (await attempt(`Job ${this.job.metadata.id} changed`, () => post(this.url('update'), filled(form))))
+      form.reset();
   }
 
   render() {

@@ -38,11 +38,21 @@ function subtreeSum(queues, value) {
 /** @param {Queue} queue */
 function budgets({ spec, status }) {
   /** @type {(text: string, ratio: number, refill: string) => unknown} */
-  const budget = (text, ratio, refill) => html`<div>${text}${bar(ratio, ratio >= 0.9 ? 'danger' : undefined)}${detail(refill && html`resets ${dateMark(refill)}`)}</div>`;
+  const budget = (text, ratio, refill) =>
+    html`<div>${text}${bar(ratio, ratio >= 0.9 ? 'danger' : undefined)}${detail(refill && html`resets ${dateMark(refill)}`)}</div>`;
   const all = [
-    spec.budgetGpuSeconds && budget(`${trim(status.spentGpuSeconds / 3600, 2)} of ${trim(spec.budgetGpuSeconds / 3600)} GPU-hours`,
-      status.spentGpuSeconds / spec.budgetGpuSeconds, status.budgetRefillsAt),
-    spec.budgetDollars && budget(`${dollars(status.spentDollars)} of ${dollars(spec.budgetDollars)}`, status.spentDollars / spec.budgetDollars, status.dollarsRefillAt),
+    spec.budgetGpuSeconds &&
+      budget(
+        `${trim(status.spentGpuSeconds / 3600, 2)} of ${trim(spec.budgetGpuSeconds / 3600)} GPU-hours`,
+        status.spentGpuSeconds / spec.budgetGpuSeconds,
+        status.budgetRefillsAt,
+      ),
+    spec.budgetDollars &&
+      budget(
+        `${dollars(status.spentDollars)} of ${dollars(spec.budgetDollars)}`,
+        status.spentDollars / spec.budgetDollars,
+        status.dollarsRefillAt,
+      ),
   ].filter(Boolean);
   return all.length ? all : '–';
 }
@@ -56,22 +66,57 @@ export function useColumns(queues) {
   const quota = subtreeSum(queues, (one) => one.spec.quotaGpuMilli);
   const scale = Math.max(1, ...queues.map(held), ...queues.map(quota));
   /** @type {(tone: string, title: string, milli: number) => unknown} */
-  const part = (tone, title, milli) => (milli > 0 ? html`<i data-tone=${tone} title=${`${gpus(milli)} ${title}`} .style=${`--w:${(milli * 100) / scale}%`}></i>` : nothing);
+  const part = (tone, title, milli) =>
+    milli > 0
+      ? html`<i data-tone=${tone} title=${`${gpus(milli)} ${title}`} .style=${`--w:${(milli * 100) / scale}%`}></i>`
+      : nothing;
   /** @type {(tone: string, milli: number) => unknown} */
-  const amount = (tone, milli) => (milli ? html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${gpusOfMilli(milli)}</span>` : '0');
+  const amount = (tone, milli) =>
+    milli ? html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${gpusOfMilli(milli)}</span>` : '0';
   return [
-    ['Queue', ({ metadata: { name }, spec }) => html`<a class="name" data-queue=${name} href=${link('jobs', '', { queue: name })}>${name}</a>
-      ${spec.paused ? html`<span class="badge why">paused</span>` : nothing}`],
-    ['GPUs', (one) => html`<div class="split" aria-hidden="true">${part('running', 'within quota', held(one) - one.status.borrowedGpuMilli)}${
-      part('changing', 'borrowed', one.status.borrowedGpuMilli)}${part('idle', 'of quota unused', quota(one) - held(one))}</div>`, 'share'],
+    [
+      'Queue',
+      ({
+        metadata: { name },
+        spec,
+      }) => html`<a class="name" data-queue=${name} href=${link('jobs', '', { queue: name })}>${name}</a>
+      ${spec.paused ? html`<span class="badge why">paused</span>` : nothing}`,
+    ],
+    [
+      'GPUs',
+      (one) =>
+        html`<div class="split" aria-hidden="true">${part('running', 'within quota', held(one) - one.status.borrowedGpuMilli)}${part(
+          'changing',
+          'borrowed',
+          one.status.borrowedGpuMilli,
+        )}${part('idle', 'of quota unused', quota(one) - held(one))}</div>`,
+      'share',
+    ],
     ['Quota', (one) => amount('idle', quota(one)), 'num'],
     ['In use', (one) => amount('running', held(one)), 'num'],
-    ['Borrowed', ({ spec, status }) => html`${amount('changing', status.borrowedGpuMilli)}${detail(spec.borrowGpuMilli >= 0 && `at most ${gpusOfMilli(spec.borrowGpuMilli)}`)}`, 'num'],
+    [
+      'Borrowed',
+      ({ spec, status }) =>
+        html`${amount('changing', status.borrowedGpuMilli)}${detail(spec.borrowGpuMilli >= 0 && `at most ${gpusOfMilli(spec.borrowGpuMilli)}`)}`,
+      'num',
+    ],
     ['Wanted', ({ status }) => gpusOfMilli(status.pendingGpuMilli), 'num'],
     ['Budget', budgets],
-    ['Running jobs', ({ status }) => html`${count(status.running + status.scheduled)}${detail(status.finished && `${count(status.finished)} finished`)}`, 'num'],
-    ['Pending jobs', ({ metadata, status }) => (status.pending ? html`<a class="quiet-link" href=${link('jobs', '', { queue: metadata.name, state: 'PENDING' })}>${count(status.pending)}</a>
-      ${detail(joined(status.held && `${count(status.held)} held`, `oldest ${duration(status.oldestPendingSeconds)}`))}` : '0'), 'num'],
+    [
+      'Running jobs',
+      ({ status }) =>
+        html`${count(status.running + status.scheduled)}${detail(status.finished && `${count(status.finished)} finished`)}`,
+      'num',
+    ],
+    [
+      'Pending jobs',
+      ({ metadata, status }) =>
+        status.pending
+          ? html`<a class="quiet-link" href=${link('jobs', '', { queue: metadata.name, state: 'PENDING' })}>${count(status.pending)}</a>
+      ${detail(joined(status.held && `${count(status.held)} held`, `oldest ${duration(status.oldestPendingSeconds)}`))}`
+          : '0',
+      'num',
+    ],
   ];
 }
 
@@ -79,19 +124,52 @@ export function useColumns(queues) {
 export const RULE_COLUMNS = [
   ['Queue', ({ metadata }) => metadata.name, 'name'],
   ['Members', ({ status }) => status.admission.members.join(', ') || 'everyone'],
-  ['Highest priority', ({ status: { admission } }) => (admission.maxPriority === null ? 'any' : priorityName(admission.maxPriority))],
-  ['Default time', ({ status: { admission } }) => duration(admission.defaultTimeSeconds || admission.maxTimeSeconds || null), 'num'],
+  [
+    'Highest priority',
+    ({ status: { admission } }) => (admission.maxPriority === null ? 'any' : priorityName(admission.maxPriority)),
+  ],
+  [
+    'Default time',
+    ({ status: { admission } }) => duration(admission.defaultTimeSeconds || admission.maxTimeSeconds || null),
+    'num',
+  ],
   ['Maximum time', ({ status }) => duration(status.admission.maxTimeSeconds || null), 'num'],
   ['Nodes', ({ status }) => status.admission.nodeSelector ?? 'all'],
   ['Maximum grace', ({ status }) => duration(status.admission.maxGraceSeconds || null), 'num'],
-  ['Default per GPU', ({ spec, status: { admission } }) => joined(admission.cpuMilliPerGpu && plural(admission.cpuMilliPerGpu / 1000, 'core'),
-    admission.memoryMibPerGpu && mib(admission.memoryMibPerGpu), spec.powerWatts && `${count(spec.powerWatts)} W`)],
-  ['Maximum per user', ({ spec, status: { admission } }) => joined(spec.maxGpuMilliPerUser && gpus(spec.maxGpuMilliPerUser),
-    spec.maxJobsPerUser && `${count(spec.maxJobsPerUser)} running`, admission.maxWaitingPerUser && `${count(admission.maxWaitingPerUser)} waiting`)],
-  ['Maximum in all', ({ spec }) => joined(spec.maxGpuMilli && gpus(spec.maxGpuMilli), spec.maxJobsRunning && `${count(spec.maxJobsRunning)} running`,
-    spec.maxMemoryMib && `${mib(spec.maxMemoryMib)} memory`, spec.maxStorageMib && `${mib(spec.maxStorageMib)} storage`,
-    spec.maxNetworkMbps && `${count(spec.maxNetworkMbps)} Mbit/s`, spec.lendGpuMilli >= 0 && `${gpus(spec.lendGpuMilli)} lent`)],
-  ['Idle GPUs', ({ spec }) => joined(spec.idleGpusSeconds && `${spec.idleAction} after ${duration(spec.idleGpusSeconds)}`)],
+  [
+    'Default per GPU',
+    ({ spec, status: { admission } }) =>
+      joined(
+        admission.cpuMilliPerGpu && plural(admission.cpuMilliPerGpu / 1000, 'core'),
+        admission.memoryMibPerGpu && mib(admission.memoryMibPerGpu),
+        spec.powerWatts && `${count(spec.powerWatts)} W`,
+      ),
+  ],
+  [
+    'Maximum per user',
+    ({ spec, status: { admission } }) =>
+      joined(
+        spec.maxGpuMilliPerUser && gpus(spec.maxGpuMilliPerUser),
+        spec.maxJobsPerUser && `${count(spec.maxJobsPerUser)} running`,
+        admission.maxWaitingPerUser && `${count(admission.maxWaitingPerUser)} waiting`,
+      ),
+  ],
+  [
+    'Maximum in all',
+    ({ spec }) =>
+      joined(
+        spec.maxGpuMilli && gpus(spec.maxGpuMilli),
+        spec.maxJobsRunning && `${count(spec.maxJobsRunning)} running`,
+        spec.maxMemoryMib && `${mib(spec.maxMemoryMib)} memory`,
+        spec.maxStorageMib && `${mib(spec.maxStorageMib)} storage`,
+        spec.maxNetworkMbps && `${count(spec.maxNetworkMbps)} Mbit/s`,
+        spec.lendGpuMilli >= 0 && `${gpus(spec.lendGpuMilli)} lent`,
+      ),
+  ],
+  [
+    'Idle GPUs',
+    ({ spec }) => joined(spec.idleGpusSeconds && `${spec.idleAction} after ${duration(spec.idleGpusSeconds)}`),
+  ],
   ['Tier', ({ spec }) => joined(spec.tier, spec.protected && 'protected')],
   ['Weight', ({ spec }) => spec.weight, 'num'],
 ];

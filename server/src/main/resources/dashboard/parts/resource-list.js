@@ -14,7 +14,10 @@ export class ResourceList extends Fresh {
 
   searchField() {
     return html`<input type="search" maxlength="128" placeholder="Filter by name" aria-label=${`Filter ${this.kind}`}
-      @input=${(/** @type {{target: HTMLInputElement}} */ event) => { this.filter.q = event.target.value; this.refresh(); }}>`;
+      @input=${(/** @type {{target: HTMLInputElement}} */ event) => {
+        this.filter.q = event.target.value;
+        this.refresh();
+      }}>`;
   }
 
   /**
@@ -25,9 +28,10 @@ export class ResourceList extends Fresh {
   button(label, name, warning) {
     const verb = label.toLowerCase();
     const path = `/api/v1/${this.kind}/${encodeURIComponent(name)}`;
-    const send = () => (['delete', 'revoke'].includes(verb) ? call('DELETE', path) : call('POST', `${path}/${verb}`, {}));
+    const send = () =>
+      ['delete', 'revoke'].includes(verb) ? call('DELETE', path) : call('POST', `${path}/${verb}`, {});
     const click = async () => {
-      if (warning && !await confirm({ title: `${label} ${name}?`, text: warning, yes: label })) return;
+      if (warning && !(await confirm({ title: `${label} ${name}?`, text: warning, yes: label }))) return;
       if (await attempt(`${name} ${verb}d`, send)) this.refresh();
     };
     return html` <button class=${warning ? 'small danger' : 'small'} @click=${click}>${label}</button>`;

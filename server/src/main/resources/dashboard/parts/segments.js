@@ -10,8 +10,11 @@ import { simulates } from '../core/fleet.js';
  * @param {(string | number)[][]} choices value and text
  * @param {string | number} chosen
  */
-export const segments = (label, filter, choices, chosen) => html`<div class="segments" role="group" aria-label=${label}>${choices.map(([value, text]) => html`<button
-  type="button" aria-pressed=${value === chosen ? 'true' : 'false'} @click=${() => refine({ [filter]: value })}>${text}</button>`)}</div>`;
+export const segments = (label, filter, choices, chosen) =>
+  html`<div class="segments" role="group" aria-label=${label}>${choices.map(
+    ([value, text]) => html`<button
+  type="button" aria-pressed=${value === chosen ? 'true' : 'false'} @click=${() => refine({ [filter]: value })}>${text}</button>`,
+  )}</div>`;
 
 export const timeRange = () => segments('Time range', 'range', RANGES, rangeMinutes());
 
@@ -24,5 +27,16 @@ export const dropdown = (label, filter, choices, chosen = '') => html`<select ar
   @change=${(/** @type {{target: HTMLSelectElement}} */ event) => refine({ [filter]: event.target.value })}>
   ${choices.map(([value, text]) => html`<option value=${value} .selected=${value === chosen}>${text}</option>`)}</select>`;
 
-export const realmFilter = (chosen = '') => (simulates() || chosen
-  ? dropdown('Realm', 'realm', [['', 'All nodes'], ['real', 'Real'], ['simulated', 'Simulated']], chosen) : '');
+export const realmFilter = (chosen = '') =>
+  simulates() || chosen
+    ? dropdown(
+        'Realm',
+        'realm',
+        [
+          ['', 'All nodes'],
+          ['real', 'Real'],
+          ['simulated', 'Simulated'],
+        ],
+        chosen,
+      )
+    : '';

@@ -16,8 +16,13 @@ import { problemMark } from './marks.js';
  */
 export const table = (columns, rows) => html`<div class="table-wrap" tabindex="0"><table class="list">
   <thead><tr>${columns.map(([label, , style]) => html`<th class=${style === 'num' ? style : nothing}>${label}</th>`)}</tr></thead>
-  <tbody>${rows.map((row) => html`<tr>${columns.map(([label, cell, style]) => html`<td class=${style ?? nothing}
-    data-label=${label || nothing}>${cell(row)}</td>`)}</tr>`)}</tbody></table></div>`;
+  <tbody>${rows.map(
+    (row) =>
+      html`<tr>${columns.map(
+        ([label, cell, style]) => html`<td class=${style ?? nothing}
+    data-label=${label || nothing}>${cell(row)}</td>`,
+      )}</tr>`,
+  )}</tbody></table></div>`;
 
 /**
  * One page of a list of the API, in each state of loading.
@@ -29,8 +34,11 @@ export const table = (columns, rows) => html`<div class="table-wrap" tabindex="0
 export function listing({ value, problem }, columns, none) {
   if (!value) return problem ? problemMark(problem) : html`<div class="empty">Loading…</div>`;
   const { items, metadata } = value;
-  return html`${problemMark(problem)}${items.length ? table(columns, items) : none}${metadata.total > items.length
-    ? html`<p class="pager muted">The first ${count(items.length)} of ${count(metadata.total)}</p>` : nothing}`;
+  return html`${problemMark(problem)}${items.length ? table(columns, items) : none}${
+    metadata.total > items.length
+      ? html`<p class="pager muted">The first ${count(items.length)} of ${count(metadata.total)}</p>`
+      : nothing
+  }`;
 }
 
 /** @param {unknown} text a second line of a cell */

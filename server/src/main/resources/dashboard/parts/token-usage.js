@@ -21,8 +21,12 @@ class TokenUsage extends Part {
   constructor() {
     super();
     this.name = '';
-    this.report = new Fresh(this, (/** @type {AbortSignal} */ signal) => get(
-      `/api/v1/usage/tokens?by=key,user,model&since=30d&service=${encodeURIComponent(this.name)}`, signal), 5_000);
+    this.report = new Fresh(
+      this,
+      (/** @type {AbortSignal} */ signal) =>
+        get(`/api/v1/usage/tokens?by=key,user,model&since=30d&service=${encodeURIComponent(this.name)}`, signal),
+      5_000,
+    );
   }
 
   /** @param {string} name */
@@ -48,9 +52,11 @@ class TokenUsage extends Part {
         <div><dt>Cost per million</dt><dd>${dollars(total.dollarsPerMillionTokens)}</dd></div></dl></div>
       <div class="table-wrap capped" tabindex="0"><table><thead><tr><th>User</th><th>Key</th><th>Model</th><th class="num">Requests</th><th class="num">Estimated</th>
         <th class="num">Prompt</th><th class="num">Completion</th><th class="num">Cost</th></tr></thead>
-        <tbody>${rows.map((one) => html`<tr><td>${one.user || '–'}</td><td class="mono">${one.key || '–'}</td><td>${one.model}</td>
+        <tbody>${rows.map(
+          (one) => html`<tr><td>${one.user || '–'}</td><td class="mono">${one.key || '–'}</td><td>${one.model}</td>
           <td class="num">${count(one.requests)}</td><td class="num">${count(one.estimatedRequests)}</td><td class="num">${count(one.promptTokens)}</td>
-          <td class="num">${count(one.completionTokens)}</td><td class="num">${dollars(one.costDollars)}</td></tr>`)}</tbody></table></div>`;
+          <td class="num">${count(one.completionTokens)}</td><td class="num">${dollars(one.costDollars)}</td></tr>`,
+        )}</tbody></table></div>`;
   }
 }
 customElements.define('token-usage', TokenUsage);

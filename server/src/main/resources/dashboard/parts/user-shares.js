@@ -20,12 +20,14 @@ const COLUMNS = [
 ];
 
 /** @param {{value?: {items: UserShare[], metadata: {total: number}}, problem?: unknown}} page */
-export const sharesPanel = (page) => (page.value?.items.length
-  ? html`<section class="panel"><header><h2>Shares of users</h2><span class="grow"></span>
+export const sharesPanel = (page) =>
+  page.value?.items.length
+    ? html`<section class="panel"><header><h2>Shares of users</h2><span class="grow"></span>
       <span class="muted">rank 1 goes first among jobs of one priority</span></header>${listing(page, COLUMNS, '')}</section>`
-  : '');
+    : '';
 
 /** @param {UserShare} [share] */
-export const shareLine = (share) => (share && share.users > 1
-  ? html`<p class="muted">${share.user} has ${part(share)} of the queue's use: rank ${share.rank} of ${share.users} users. Lighter users go first.</p>`
-  : '');
+export const shareLine = (share) =>
+  share && share.users > 1
+    ? html`<p class="muted">${share.user} has ${part(share)} of the queue's use: rank ${share.rank} of ${share.users} users. Lighter users go first.</p>`
+    : '';

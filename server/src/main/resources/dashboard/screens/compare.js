@@ -13,33 +13,64 @@ import '../parts/line-chart.js';
 const COLOURS = ['curve-a', 'curve-b', 'curve-c', 'curve-d'];
 const MAX_RUNS = 2 * COLOURS.length;
 
-const chosenIds = () => (/** @type {{route?: {filters: Record<string, string>}}} */ (router).route?.filters.jobs ?? '').split(',').filter((id) => /^\d+$/.test(id));
+function chosenIds() {
+  const { route } = /** @type {{route?: {filters: Record<string, string>}}} */ (router);
+  return (route?.filters.jobs ?? '').split(',').filter((id) => /^\d+$/.test(id));
+}
 
 /** @param {string} id @param {AbortSignal} signal @returns {Promise<Run>} */
 async function read(id, signal) {
-  const [job, series] = await Promise.all([get(`/api/v1/jobs/${id}`, signal), get(`/api/v1/jobs/${id}/series`, signal)]);
-  const curves = new Map(series.items.map((/** @type {{name: string, points: Point[]}} */ one) => [one.name, one.points]));
+  const [job, series] = await Promise.all([
+    get(`/api/v1/jobs/${id}`, signal),
+    get(`/api/v1/jobs/${id}/series`, signal),
+  ]);
+  const curves = new Map(
+    series.items.map((/** @type {{name: string, points: Point[]}} */ one) => [one.name, one.points]),
+  );
   return { id, name: job.metadata.name, state: job.status.state, curves };
 }
 
 /** The metrics of several jobs, in one chart for each metric. */
 class CompareScreen extends Part {
   route = new Watch(this, router, 'route');
-  runs = new Fresh(this, (/** @type {AbortSignal} */ signal) => Promise.all(chosenIds().slice(0, MAX_RUNS).map((id) => read(id, signal))), 3_000);
+  runs = new Fresh(
+    this,
+    (/** @type {AbortSignal} */ signal) =>
+      Promise.all(
+        chosenIds()
+          .slice(0, MAX_RUNS)
+          .map((id) => read(id, signal)),
+      ),
+    3_000,
+  );
 
   render() {
     /** @type {Run[]} */
     const runs = this.runs.value ?? [];
     const names = [...new Set(runs.flatMap((run) => [...run.curves.keys()]))].filter((name) => name !== 'step');
     /** @type {import('../parts/table.js').Column<Run>[]} */
-    const columns = [['Job', (run) => html`<a class="name" href=${link('job', run.id)}>${run.id} ${run.name}</a>`], ['State', (run) => jobMark(run.state)]];
-    for (const name of ['step', ...names]) columns.push([name, (run) => Number(run.curves.get(name)?.at(-1)?.value?.toPrecision(6) ?? NaN).toString().replace('NaN', '–'), 'num']);
+    const columns = [
+      ['Job', (run) => html`<a class="name" href=${link('job', run.id)}>${run.id} ${run.name}</a>`],
+      ['State', (run) => jobMark(run.state)],
+    ];
+    for (const name of ['step', ...names])
+      columns.push([
+        name,
+        (run) =>
+          Number(run.curves.get(name)?.at(-1)?.value?.toPrecision(6) ?? NaN)
+            .toString()
+            .replace('NaN', '–'),
+        'num',
+      ]);
     return html`<div class="screen-head"><a class="muted" href="#/jobs">Jobs</a><span class="faint">/</span><h1>Compare</h1><span class="grow"></span>
         ${chosenIds().length > MAX_RUNS ? html`<span class="muted">The first ${MAX_RUNS} of ${chosenIds().length} jobs</span>` : ''}</div>
       ${problemMark(this.runs.problem)}
       <div class="stack"><section class="panel">${table(columns, runs)}</section>
-        ${names.length ? html`<div class="curves">${names.map((name) => this.chart(name, runs))}</div>`
-          : empty('No metrics', 'These jobs have reported none that you may read.')}</div>`;
+        ${
+          names.length
+            ? html`<div class="curves">${names.map((name) => this.chart(name, runs))}</div>`
+            : empty('No metrics', 'These jobs have reported none that you may read.')
+        }</div>`;
   }
 
   /** @param {string} name @param {Run[]} runs */
@@ -49,11 +80,19 @@ class CompareScreen extends Part {
     /** @param {string} id */
     const source = (id) => {
       const points = curves.get(id) ?? [];
-      const all = points.map(({ at, step, value }) => ({ x: byStep ? step ?? 0 : (Date.parse(at) - Date.parse(points[0].at)) / 1000, y: value ?? NaN }));
+      const all = points.map(({ at, step, value }) => ({
+        x: byStep ? (step ?? 0) : (Date.parse(at) - Date.parse(points[0].at)) / 1000,
+        y: value ?? NaN,
+      }));
       // After a restart from a checkpoint, the repeated steps count.
       return all.filter((point, i) => all.slice(i + 1).every((later) => later.x > point.x));
     };
-    const series = runs.map((run, i) => ({ name: run.id, label: `${run.id} ${run.name}`, colour: COLOURS[i % COLOURS.length], dashed: i >= COLOURS.length }));
+    const series = runs.map((run, i) => ({
+      name: run.id,
+      label: `${run.id} ${run.name}`,
+      colour: COLOURS[i % COLOURS.length],
+      dashed: i >= COLOURS.length,
+    }));
     const axis = byStep ? 'step' : 'second';
     return html`<section class="panel"><header><h2>${name}</h2><span class="grow"></span><span>by ${axis}</span></header><div class="body">
       <line-chart whole axis=${axis} .series=${series} .source=${source} .stamp=${runs} label=${`${name} of ${[...curves.keys()].join(', ')} by ${axis}`}></line-chart></div></section>`;

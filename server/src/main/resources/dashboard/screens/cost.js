@@ -37,8 +37,16 @@ import { segments } from '../parts/segments.js';
 const HOUR_MILLIS = 3_600_000;
 const MAX_MAP_ROWS = 20;
 const MAX_TABLE_ROWS = 200;
-const GROUPS = [['queue', 'Queue'], ['user', 'User'], ['gpu-type', 'GPU type']];
-const RANGES = [['hour', '24 hours'], ['day', '30 days'], ['month', '12 months']];
+const GROUPS = [
+  ['queue', 'Queue'],
+  ['user', 'User'],
+  ['gpu-type', 'GPU type'],
+];
+const RANGES = [
+  ['hour', '24 hours'],
+  ['day', '30 days'],
+  ['month', '12 months'],
+];
 
 /** @param {Item} item */
 const groupName = (item) => item.queue ?? item.user ?? (item.gpuType || 'no GPU');
@@ -58,7 +66,9 @@ function periods(step) {
   /** @param {number} back */
   const start = (back) => {
     if (step === 'hour') return new Date(firstHour + (length - 1 - back) * HOUR_MILLIS);
-    return step === 'day' ? new Date(today.getFullYear(), today.getMonth(), today.getDate() - back) : new Date(today.getFullYear(), today.getMonth() - back);
+    return step === 'day'
+      ? new Date(today.getFullYear(), today.getMonth(), today.getDate() - back)
+      : new Date(today.getFullYear(), today.getMonth() - back);
   };
   /** @param {number} number */
   const two = (number) => String(number).padStart(2, '0');
@@ -66,17 +76,20 @@ function periods(step) {
     const at = start(length - 1 - i);
     const span = { from: at.getTime(), until: start(length - 2 - i).getTime() };
     const month = `${at.getFullYear()}-${two(at.getMonth() + 1)}`;
-    if (step === 'hour') return { ...span, key: String(span.from), label: `${two(at.getHours())}:${two(at.getMinutes())}` };
+    if (step === 'hour')
+      return { ...span, key: String(span.from), label: `${two(at.getHours())}:${two(at.getMinutes())}` };
     const day = `${month}-${two(at.getDate())}`;
     return step === 'day' ? { ...span, key: day, label: day.slice(5) } : { ...span, key: month, label: month };
   });
 }
 
 /** @type {(label: string, value: string, note: string) => unknown} */
-const tile = (label, value, note) => html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><dd><small>${note}</small></dd></div>`;
+const tile = (label, value, note) =>
+  html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><dd><small>${note}</small></dd></div>`;
 
 /** @type {(label: string, value: number | null, unit: string) => unknown} */
-const measuredTile = (label, value, unit) => (typeof value === 'number' ? tile(label, amount(value), unit) : tile(label, 'unknown', 'not measured'));
+const measuredTile = (label, value, unit) =>
+  typeof value === 'number' ? tile(label, amount(value), unit) : tile(label, 'unknown', 'not measured');
 
 /** Waste and goodput are shares of different totals, so they do not add up to 100%. */
 function wasteNote() {
@@ -94,12 +107,20 @@ class CostScreen extends Part {
     new Watch(this, router, 'route');
     this.asked = '';
     this.usage = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.read(signal), 5_000);
-    this.prices = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/prices?limit=200', signal), 30_000);
+    this.prices = new Fresh(
+      this,
+      (/** @type {AbortSignal} */ signal) => get('/api/v1/prices?limit=200', signal),
+      30_000,
+    );
   }
 
   view() {
-    const { filters } = /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router)).route;
-    return { by: (GROUPS.find(([key]) => key === filters.by) ?? GROUPS[0])[0], step: (RANGES.find(([key]) => key === filters.step) ?? RANGES[0])[0] };
+    const { filters } = /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router))
+      .route;
+    return {
+      by: (GROUPS.find(([key]) => key === filters.by) ?? GROUPS[0])[0],
+      step: (RANGES.find(([key]) => key === filters.step) ?? RANGES[0])[0],
+    };
   }
 
   willUpdate() {
@@ -111,8 +132,13 @@ class CostScreen extends Part {
     this.asked = JSON.stringify(this.view());
     const { by, step } = this.view();
     const columns = periods(step);
-    const range = { since: new Date(columns[0].from).toISOString(), zone: Intl.DateTimeFormat().resolvedOptions().timeZone };
-    const [sums, cells] = await Promise.all([by, `${by},${step}`].map((groups) => get(`/api/v1/usage${query({ by: groups, ...range })}`, signal)));
+    const range = {
+      since: new Date(columns[0].from).toISOString(),
+      zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    };
+    const [sums, cells] = await Promise.all(
+      [by, `${by},${step}`].map((groups) => get(`/api/v1/usage${query({ by: groups, ...range })}`, signal)),
+    );
     return { columns, sums, cells };
   }
 
@@ -133,7 +159,10 @@ class CostScreen extends Part {
     const { total, gaps } = sums;
     const items = sums.items.toSorted((a, b) => b.knownCostDollars - a.knownCostDollars || b.gpuHours - a.gpuHours);
     const marked = columns.map((column) => ({
-      ...column, gap: gaps.some((gap) => Date.parse(gap.until) > column.from && (!gap.from || Date.parse(gap.from) < column.until)),
+      ...column,
+      gap: gaps.some(
+        (gap) => Date.parse(gap.until) > column.from && (!gap.from || Date.parse(gap.from) < column.until),
+      ),
     }));
     return html`${warningMark(total.unpricedGpuHours > 0 && `${amount(total.unpricedGpuHours)} GPU-hours had no price; the rest cost ${dollars(total.knownCostDollars)}.`)}
       ${gaps.map((gap) => warningMark(`The history has a gap ${gap.from ? `from ${new Date(gap.from).toLocaleString()} ` : ''}until ${new Date(gap.until).toLocaleString()}.`))}
@@ -145,27 +174,44 @@ class CostScreen extends Part {
         ${tile('Energy', `${amount(total.energyKwh)} kWh`, total.carbonKg === null ? 'estimated' : `${amount(total.carbonKg)} kg CO₂, estimated`)}</dl>
       <div class="stack">${wasteNote()}<section class="panel"><header><h2>Billing heat map</h2><span class="grow"></span>
           ${items.length > MAX_MAP_ROWS ? `top ${MAX_MAP_ROWS} of ${count(items.length)}` : nothing}</header>
-        <div class="body">${items.length
-          ? billingMap(items.slice(0, MAX_MAP_ROWS).map(groupName), marked, new Map(cells.items.map((item) => [`${periodKey(item)} ${groupName(item)}`, item])))
-          : empty('No usage in this range', '')}</div></section>
+        <div class="body">${
+          items.length
+            ? billingMap(
+                items.slice(0, MAX_MAP_ROWS).map(groupName),
+                marked,
+                new Map(cells.items.map((item) => [`${periodKey(item)} ${groupName(item)}`, item])),
+              )
+            : empty('No usage in this range', '')
+        }</div></section>
       <section class="panel"><div class="table-wrap" tabindex="0">${this.table(items)}</div></section>${this.priceList()}</div>`;
   }
 
   /** @param {Item[]} items */
   table(items) {
     return html`<table><thead><tr><th>Name</th>${['Cost', 'GPU-hours', 'Wasted', 'Idle GPU-hours', 'Jobs', 'Estimated kWh', 'Measured kWh'].map((label) => html`<th class="num">${label}</th>`)}</tr></thead>
-      <tbody>${items.slice(0, MAX_TABLE_ROWS).map((item) => html`<tr data-usage=${groupName(item)}><td class="clip name">${groupName(item)}</td>
-        ${[dollars(item.costDollars), amount(item.gpuHours), percent(item.wastedRatio, 1), measured(item.idleGpuHours), count(item.jobs),
-          amount(item.energyKwh), measured(item.measuredEnergyKwh)].map((text) => html`<td class="num">${text}</td>`)}</tr>`)}
+      <tbody>${items.slice(0, MAX_TABLE_ROWS).map(
+        (item) => html`<tr data-usage=${groupName(item)}><td class="clip name">${groupName(item)}</td>
+        ${[
+          dollars(item.costDollars),
+          amount(item.gpuHours),
+          percent(item.wastedRatio, 1),
+          measured(item.idleGpuHours),
+          count(item.jobs),
+          amount(item.energyKwh),
+          measured(item.measuredEnergyKwh),
+        ].map((text) => html`<td class="num">${text}</td>`)}</tr>`,
+      )}
       </tbody></table>${items.length > MAX_TABLE_ROWS ? html`<p class="pager muted">${MAX_TABLE_ROWS} of ${count(items.length)} shown</p>` : nothing}`;
   }
 
   priceList() {
     /** @type {{name: string, unit: string, value: number | null}[]} */
     const prices = this.prices.value?.items ?? [];
-    return html`<section class="panel"><header><h2>Prices now</h2></header><div class="body flush">${problemMark(this.prices.problem)}${prices.length
-      ? html`<table><tbody>${prices.map((price) => html`<tr><td class="clip mono">${price.name}</td><td class="num name">${price.value ?? 'unknown'}</td><td class="muted">${price.unit}</td></tr>`)}</tbody></table>`
-      : empty('No price is set', html`For example: <code>stoker price set H100 3</code>`)}</div></section>`;
+    return html`<section class="panel"><header><h2>Prices now</h2></header><div class="body flush">${problemMark(this.prices.problem)}${
+      prices.length
+        ? html`<table><tbody>${prices.map((price) => html`<tr><td class="clip mono">${price.name}</td><td class="num name">${price.value ?? 'unknown'}</td><td class="muted">${price.unit}</td></tr>`)}</tbody></table>`
+        : empty('No price is set', html`For example: <code>stoker price set H100 3</code>`)
+    }</div></section>`;
   }
 }
 customElements.define('cost-screen', CostScreen);

@@ -19,7 +19,12 @@ const MAX_RACKS = 1000;
  */
 
 /** @type {Record<string, [string, string]>} tone and shape of each state, worst first */
-const LOOKS = { failed: ['danger', 'cross'], 'at-risk': ['warn', 'square'], degraded: ['changing', 'half'], healthy: ['good', 'dot'] };
+const LOOKS = {
+  failed: ['danger', 'cross'],
+  'at-risk': ['warn', 'square'],
+  degraded: ['changing', 'half'],
+  healthy: ['good', 'dot'],
+};
 const ORDER = Object.keys(LOOKS);
 
 /**
@@ -44,11 +49,19 @@ class HealthScreen extends Part {
     super();
     new Watch(this, router, 'route');
     this.health = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/health', signal), 2_000);
-    this.racks = new Fresh(this, (/** @type {AbortSignal} */ signal) => get(`/api/v1/health/racks?limit=${MAX_RACKS}`, signal), 5_000);
-    this.node = new Fresh(this, async (/** @type {AbortSignal} */ signal) => {
-      const name = opened();
-      return name ? get(`/api/v1/health/nodes/${encodeURIComponent(name)}`, signal) : undefined;
-    }, 2_000);
+    this.racks = new Fresh(
+      this,
+      (/** @type {AbortSignal} */ signal) => get(`/api/v1/health/racks?limit=${MAX_RACKS}`, signal),
+      5_000,
+    );
+    this.node = new Fresh(
+      this,
+      async (/** @type {AbortSignal} */ signal) => {
+        const name = opened();
+        return name ? get(`/api/v1/health/nodes/${encodeURIComponent(name)}`, signal) : undefined;
+      },
+      2_000,
+    );
   }
 
   render() {
@@ -77,20 +90,31 @@ class HealthScreen extends Part {
   rackTable() {
     /** @type {Rack[]} */
     const racks = [...(this.racks.value?.items ?? [])];
-    racks.sort((a, b) => ORDER.indexOf(a.summary.state) - ORDER.indexOf(b.summary.state) || (b.maxNodeRisk ?? 0) - (a.maxNodeRisk ?? 0));
+    racks.sort(
+      (a, b) =>
+        ORDER.indexOf(a.summary.state) - ORDER.indexOf(b.summary.state) || (b.maxNodeRisk ?? 0) - (a.maxNodeRisk ?? 0),
+    );
     const more = this.racks.value?.metadata.remainingItemCount;
     return html`<div class="table-wrap capped" tabindex="0"><table><thead><tr><th>Rack</th><th>State</th><th class="num">Healthy nodes</th><th class="num">Highest risk</th><th>Not healthy</th></tr></thead>
-      <tbody>${racks.map((one) => html`<tr><td class="mono">${[one.block, one.rack].filter(Boolean).join('/') || 'no rack'}</td><td>${stateMark(one.summary.state)}</td>
-        <td class="num">${one.summary.healthy} / ${one.summary.nodes}</td><td class="num">${chance(one.maxNodeRisk)}</td><td>${one.unhealthyNodes.map(nodeLink)}</td></tr>`)}</tbody></table></div>
+      <tbody>${racks.map(
+        (
+          one,
+        ) => html`<tr><td class="mono">${[one.block, one.rack].filter(Boolean).join('/') || 'no rack'}</td><td>${stateMark(one.summary.state)}</td>
+        <td class="num">${one.summary.healthy} / ${one.summary.nodes}</td><td class="num">${chance(one.maxNodeRisk)}</td><td>${one.unhealthyNodes.map(nodeLink)}</td></tr>`,
+      )}</tbody></table></div>
       ${more ? html`<div class="pager">${count(more)} more racks are not shown.</div>` : nothing}`;
   }
 
   /** @param {Node[]} nodes */
   nodeTable(nodes) {
     return html`<div class="table-wrap capped" tabindex="0"><table><thead><tr><th>Node</th><th>Rack</th><th>State</th><th class="num">Risk in 48 h</th><th>Based on</th><th class="num">Incidents</th></tr></thead>
-      <tbody>${nodes.map((node) => html`<tr data-node=${node.name}><td>${nodeLink(node.name)}${node.repeatOffender ? html`<span class="badge why">repeat offender</span>` : nothing}
+      <tbody>${nodes.map(
+        (
+          node,
+        ) => html`<tr data-node=${node.name}><td>${nodeLink(node.name)}${node.repeatOffender ? html`<span class="badge why">repeat offender</span>` : nothing}
         ${node.probationUntil ? html`<span class="badge why">on probation</span>` : nothing}</td>
-        <td class="mono">${node.rack}</td><td>${stateMark(node.state)}</td><td class="num">${chance(node.risk)}</td><td>${node.basis}</td><td class="num">${count(node.incidents)}</td></tr>`)}</tbody></table></div>`;
+        <td class="mono">${node.rack}</td><td>${stateMark(node.state)}</td><td class="num">${chance(node.risk)}</td><td>${node.basis}</td><td class="num">${count(node.incidents)}</td></tr>`,
+      )}</tbody></table></div>`;
   }
 
   /** @param {Node} node */
@@ -99,8 +123,11 @@ class HealthScreen extends Part {
      * @param {string} what
      * @param {Evidence[]} all
      */
-    const rows = (what, all) => all.map((one) => html`<tr><td>${what}</td><td>${one.kind}</td><td>${one.gpu === null ? 'node' : `GPU ${one.gpu}`}</td>
-      <td>${one.openedAt ? agoMark(Date.parse(one.openedAt)) : 'now'}</td><td>${one.message ?? one.evidence ?? ''}</td></tr>`);
+    const rows = (what, all) =>
+      all.map(
+        (one) => html`<tr><td>${what}</td><td>${one.kind}</td><td>${one.gpu === null ? 'node' : `GPU ${one.gpu}`}</td>
+      <td>${one.openedAt ? agoMark(Date.parse(one.openedAt)) : 'now'}</td><td>${one.message ?? one.evidence ?? ''}</td></tr>`,
+      );
     return html`<section class="panel"><header><h2>Evidence for ${node.name}</h2><span class="grow"></span>${node.gpus.map((gpu) => stateMark(gpu.state, `GPU ${gpu.index}`))}</header>
       <div class="table-wrap capped" tabindex="0"><table><thead><tr><th>What</th><th>Kind</th><th>Where</th><th>Since</th><th>Detail</th></tr></thead>
         <tbody>${rows('open fault', node.openFaults)}${rows('finding', node.findings)}${rows('incident', [...node.history].reverse())}</tbody></table></div></section>`;

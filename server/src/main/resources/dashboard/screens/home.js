@@ -15,7 +15,11 @@ import { detail, listing, table } from '../parts/table.js';
 /** @type {import('../parts/table.js').Column<Job>[]} */
 const COLUMNS = [
   ['ID', ({ metadata }) => metadata.id, 'num'],
-  ['Name', ({ metadata, status }) => html`<a class="name" href=${link('job', String(metadata.id))}>${metadata.name}</a>${detail(status.reason?.message ?? status.message)}`],
+  [
+    'Name',
+    ({ metadata, status }) =>
+      html`<a class="name" href=${link('job', String(metadata.id))}>${metadata.name}</a>${detail(status.reason?.message ?? status.message)}`,
+  ],
   ['State', ({ status }) => jobMark(status.state, status.display)],
   ['Queue', ({ spec }) => spec.queue],
   ['Request', ({ status }) => status.request, 'mono'],
@@ -24,7 +28,8 @@ const COLUMNS = [
 ];
 
 /** @param {HomeScreen} host @param {string} path */
-const fresh = (host, path) => new Fresh(host, (/** @type {AbortSignal} */ signal) => get(`/api/v1/${path}`, signal), 2_000);
+const fresh = (host, path) =>
+  new Fresh(host, (/** @type {AbortSignal} */ signal) => get(`/api/v1/${path}`, signal), 2_000);
 
 /** @param {string} state @param {number} limit */
 const ownJobs = (state, limit) => `jobs${query({ user: myName(), state, withoutTasks: true, limit })}`;
@@ -53,7 +58,11 @@ class HomeScreen extends Part {
     const all = this.queues.value?.items ?? [];
     const me = this.users.value?.items.find((/** @type {{name: string}} */ user) => user.name === myName());
     /** @type {string[]} */
-    const names = [me?.defaultQueue, ...(me?.queues ?? []), ...(this.active.value?.items ?? []).map((/** @type {Job} */ job) => job.spec.queue)].filter(Boolean);
+    const names = [
+      me?.defaultQueue,
+      ...(me?.queues ?? []),
+      ...(this.active.value?.items ?? []).map((/** @type {Job} */ job) => job.spec.queue),
+    ].filter(Boolean);
     const own = all.filter(({ metadata }) => names.some((name) => within(name, metadata.name)));
     return all.length ? table(useColumns(all), own.length ? own : all) : listing(this.queues, [], nothing);
   }

@@ -28,7 +28,14 @@ class ReservationsScreen extends Part {
     event.preventDefault();
     const form = /** @type {HTMLFormElement} */ (event.target);
     const { start, gpus, nodes, users, queues, ...texts } = filled(form);
-    const body = { ...texts, start: start && new Date(start).toISOString(), gpus: gpus && Number(gpus), nodes: names(nodes), users: names(users), queues: names(queues) };
+    const body = {
+      ...texts,
+      start: start && new Date(start).toISOString(),
+      gpus: gpus && Number(gpus),
+      nodes: names(nodes),
+      users: names(users),
+      queues: names(queues),
+    };
     if (await attempt(`${texts.name} created`, () => post('/api/v1/reservations', body))) {
       form.reset();
       this.reservations.refresh();
@@ -39,14 +46,37 @@ class ReservationsScreen extends Part {
     /** @type {import('../parts/table.js').Column<Reservation>[]} */
     const columns = [
       ['Reservation', ({ metadata, spec }) => html`<span class="name">${metadata.name}</span>${detail(spec.note)}`],
-      ['State', ({ status: { open } }) => html`<span class="state" data-tone=${open ? 'good' : 'idle'} data-shape=${open ? 'dot' : 'ring'}><i></i>${open ? 'active' : 'planned'}</span>`],
-      ['For', ({ spec }) => (spec.kind === 'maintenance' ? html`<span class="badge why">maintenance</span>`
-        : [...spec.users, ...spec.queues.map((queue) => `queue ${queue}`)].join(', ') || 'everyone')],
-      ['Start', ({ spec, status }) => html`${dateMark(status.startAt)}${detail(spec.cron && `repeats ${spec.cron}, ${spec.zone}`)}`],
+      [
+        'State',
+        ({ status: { open } }) =>
+          html`<span class="state" data-tone=${open ? 'good' : 'idle'} data-shape=${open ? 'dot' : 'ring'}><i></i>${open ? 'active' : 'planned'}</span>`,
+      ],
+      [
+        'For',
+        ({ spec }) =>
+          spec.kind === 'maintenance'
+            ? html`<span class="badge why">maintenance</span>`
+            : [...spec.users, ...spec.queues.map((queue) => `queue ${queue}`)].join(', ') || 'everyone',
+      ],
+      [
+        'Start',
+        ({ spec, status }) =>
+          html`${dateMark(status.startAt)}${detail(spec.cron && `repeats ${spec.cron}, ${spec.zone}`)}`,
+      ],
       ['End', ({ status }) => dateMark(status.endAt)],
       ['GPUs', ({ status }) => count(status.gpus), 'num'],
-      ['Nodes', ({ status: { nodes } }) => (nodes.length > MAX_NAMED_NODES ? plural(nodes.length, 'node') : nodes.join(', '))],
-      ['', ({ metadata }) => (mayOperate() ? this.reservations.button('Delete', metadata.name, 'Its nodes become available to all jobs.') : nothing), 'row-actions'],
+      [
+        'Nodes',
+        ({ status: { nodes } }) => (nodes.length > MAX_NAMED_NODES ? plural(nodes.length, 'node') : nodes.join(', ')),
+      ],
+      [
+        '',
+        ({ metadata }) =>
+          mayOperate()
+            ? this.reservations.button('Delete', metadata.name, 'Its nodes become available to all jobs.')
+            : nothing,
+        'row-actions',
+      ],
     ];
     return html`<div class="screen-head"><h1>Reservations</h1><span class="grow"></span>${this.reservations.searchField()}</div><div class="stack">
       <section class="panel">${listing(this.reservations, columns, empty('No reservations', 'Operators reserve nodes for users, queues or maintenance.'))}</section>

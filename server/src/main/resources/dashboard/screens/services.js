@@ -24,8 +24,16 @@ import '../parts/token-usage.js';
 
 /** @type {Record<string, [string, string]>} tone and shape of each state and phase */
 const LOOKS = {
-  READY: ['good', 'dot'], IDLE: ['idle', 'ring'], PENDING: ['idle', 'ring'], STARTING: ['changing', 'half'], UPDATING: ['changing', 'half'],
-  DRAINING: ['idle', 'half'], DEGRADED: ['warn', 'square'], UNREADY: ['warn', 'square'], FAILING: ['danger', 'cross'], CANARY: ['good', 'half'],
+  READY: ['good', 'dot'],
+  IDLE: ['idle', 'ring'],
+  PENDING: ['idle', 'ring'],
+  STARTING: ['changing', 'half'],
+  UPDATING: ['changing', 'half'],
+  DRAINING: ['idle', 'half'],
+  DEGRADED: ['warn', 'square'],
+  UNREADY: ['warn', 'square'],
+  FAILING: ['danger', 'cross'],
+  CANARY: ['good', 'half'],
 };
 
 /** @param {string} state */
@@ -44,7 +52,8 @@ function load(metric, value) {
 }
 
 /** @param {Scaling} rules */
-const scaling = ({ min, max, metric, target }) => (min === max ? `fixed at ${min}` : `${min} to ${max}, one per ${load(metric, target)}`);
+const scaling = ({ min, max, metric, target }) =>
+  min === max ? `fixed at ${min}` : `${min} to ${max}, one per ${load(metric, target)}`;
 
 /** @param {Service} service */
 const path = (service) => `/api/v1/services/${encodeURIComponent(service.metadata.name)}`;
@@ -53,7 +62,11 @@ class ServicesScreen extends Part {
   constructor() {
     super();
     new Watch(this, router, 'route');
-    this.services = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/services?limit=1000', signal), 1_000);
+    this.services = new Fresh(
+      this,
+      (/** @type {AbortSignal} */ signal) => get('/api/v1/services?limit=1000', signal),
+      1_000,
+    );
     this.gateways = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/gateways', signal), 10_000);
   }
 
@@ -62,7 +75,9 @@ class ServicesScreen extends Part {
     const services = this.services.value?.items;
     const wanted = new URLSearchParams(location.hash.split('?')[1]).get('open');
     const open = services?.find((one) => one.metadata.name === wanted) ?? services?.[0];
-    const none = services ? empty('No service yet', html`Submit a file with <code>kind: Service</code>.`) : html`<div class="empty">Reading services…</div>`;
+    const none = services
+      ? empty('No service yet', html`Submit a file with <code>kind: Service</code>.`)
+      : html`<div class="empty">Reading services…</div>`;
     return html`<div class="screen-head"><h1>Services</h1></div>
       ${problemMark(this.services.problem)}
       <div class="stack">
@@ -73,12 +88,14 @@ class ServicesScreen extends Part {
   /** @param {Service[]} services */
   table(services) {
     return html`<table><thead><tr><th>Service</th><th>State</th><th>Replicas</th><th class="num">Ready</th><th>Scaling</th>
-      <th class="num">Revision</th><th>Queue</th><th>Message</th></tr></thead><tbody>${services.map(({ metadata, spec, status }) => html`<tr data-service=${metadata.name}>
+      <th class="num">Revision</th><th>Queue</th><th>Message</th></tr></thead><tbody>${services.map(
+        ({ metadata, spec, status }) => html`<tr data-service=${metadata.name}>
         <td><a class="name" href=${link('services', '', { open: metadata.name })}>${metadata.name}</a> ${realmMark(spec.job.realm)}</td>
         <td>${stateMark(status.state)}</td>
         <td>${bar(status.ready / Math.max(1, spec.replicas.max), undefined, `${status.ready} of at most ${spec.replicas.max} replicas`)}</td>
         <td class="num">${count(status.ready)} / ${count(status.desired)}</td><td class="one-line">${scaling(spec.replicas)}</td>
-        <td class="num">${status.revision}</td><td>${spec.job.queue}</td><td class="clip muted" title=${status.message}>${status.message}</td></tr>`)}</tbody></table>`;
+        <td class="num">${status.revision}</td><td>${spec.job.queue}</td><td class="clip muted" title=${status.message}>${status.message}</td></tr>`,
+      )}</tbody></table>`;
   }
 
   /** @param {Service} service */
@@ -86,8 +103,12 @@ class ServicesScreen extends Part {
     const { metadata, spec, status } = service;
     const gateway = this.gateways.value?.items[0]?.url ?? '';
     return html`<section class="panel"><header><h2>${metadata.name}</h2><span class="grow"></span>
-          ${mayChange({ ...spec.job, user: status.owner }) ? html`<button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
-          <button class="small" @click=${() => this.removeService(service)}>Delete</button>` : nothing}</header>
+          ${
+            mayChange({ ...spec.job, user: status.owner })
+              ? html`<button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
+          <button class="small" @click=${() => this.removeService(service)}>Delete</button>`
+              : nothing
+          }</header>
         <div class="body"><dl class="facts">
           <div class="whole"><dt>${gateway ? 'URL' : 'Path'}</dt><dd class="mono">${gateway}/s/${metadata.name}/</dd></div>
           ${gateway ? html`<div class="whole"><dt>OpenAI base URL</dt><dd class="mono">${gateway}/v1</dd></div>` : nothing}
@@ -95,15 +116,27 @@ class ServicesScreen extends Part {
           <div><dt>Models</dt><dd>${status.models.join(', ')}</dd></div>
           <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${status.owner}</dd></div>
           <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
-          ${status.autoscaling ? html`<div><dt>Load</dt><dd>${load(spec.replicas.metric, status.autoscaling.load)}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
-            <div class="whole"><dt>Forecast</dt><dd>${status.autoscaling.forecast ? 'on' : 'off'}: ${status.autoscaling.forecastReason}</dd></div>` : nothing}
-          ${status.canary ? html`<div class="whole"><dt>Canary</dt><dd>revision ${status.canary.revision} gets ${status.canary.percent}%: ${status.canary.errors} errors in
-            ${status.canary.requests} requests; revision ${status.canary.stableRevision}: ${status.canary.stableErrors} in ${status.canary.stableRequests}</dd></div>` : nothing}
+          ${
+            status.autoscaling
+              ? html`<div><dt>Load</dt><dd>${load(spec.replicas.metric, status.autoscaling.load)}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
+            <div class="whole"><dt>Forecast</dt><dd>${status.autoscaling.forecast ? 'on' : 'off'}: ${status.autoscaling.forecastReason}</dd></div>`
+              : nothing
+          }
+          ${
+            status.canary
+              ? html`<div class="whole"><dt>Canary</dt><dd>revision ${status.canary.revision} gets ${status.canary.percent}%: ${status.canary.errors} errors in
+            ${status.canary.requests} requests; revision ${status.canary.stableRevision}: ${status.canary.stableErrors} in ${status.canary.stableRequests}</dd></div>`
+              : nothing
+          }
           ${status.message ? html`<div class="whole"><dt>Message</dt><dd>${status.message}</dd></div>` : nothing}</dl></div>
-        ${mayChange({ ...spec.job, user: status.owner }) ? html`<form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
+        ${
+          mayChange({ ...spec.job, user: status.owner })
+            ? html`<form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
           <label>Minimum <input name="min" type="number" min="0" max="1000" required .value=${String(spec.replicas.min)}></label>
           <label>Maximum <input name="max" type="number" min="0" max="1000" required .value=${String(spec.replicas.max)}></label>
-          <button class="small">Scale</button></form>` : nothing}</section>
+          <button class="small">Scale</button></form>`
+            : nothing
+        }</section>
       <section class="panel"><header><h2>Replicas</h2></header>${status.replicas.length ? this.replicas(status.replicas) : empty('No replica', '')}</section>
       ${spec.job.realm === 'simulated' ? nothing : html`<token-usage .service=${metadata.name}></token-usage>`}
       <section class="panel"><header><h2>Scaling decisions</h2></header>
@@ -113,16 +146,22 @@ class ServicesScreen extends Part {
   /** @param {Replica[]} replicas */
   replicas(replicas) {
     return html`<div class="table-wrap capped" tabindex="0"><table><thead><tr><th>Job</th><th>Phase</th><th>Since</th><th class="num">Revision</th><th>Node</th><th>Address</th><th>Message</th></tr></thead>
-      <tbody>${replicas.map((one) => html`<tr data-replica=${one.job}><td><a href=${link('job', String(one.job))}>${one.job}</a></td>
+      <tbody>${replicas.map(
+        (one) => html`<tr data-replica=${one.job}><td><a href=${link('job', String(one.job))}>${one.job}</a></td>
         <td>${stateMark(one.phase)}</td><td>${agoMark(Date.parse(one.since))}</td><td class="num">${one.revision}</td>
-        <td class="mono">${one.node ?? '–'}</td><td class="mono">${one.address ?? '–'}</td><td class="clip muted" title=${one.message}>${one.message}</td></tr>`)}</tbody></table></div>`;
+        <td class="mono">${one.node ?? '–'}</td><td class="mono">${one.address ?? '–'}</td><td class="clip muted" title=${one.message}>${one.message}</td></tr>`,
+      )}</tbody></table></div>`;
   }
 
   /** @param {Decision[]} decisions */
   decisions(decisions) {
     return html`<div class="table-wrap" tabindex="0"><table><thead><tr><th>Time</th><th>Replicas</th><th>Trigger</th><th>Reason</th></tr></thead>
-      <tbody>${decisions.map((one) => html`<tr><td class="mono">${clockMark(Date.parse(one.at))}</td><td class="one-line">${one.from} → ${one.to}</td>
-        <td><span class="badge">${one.trigger}</span></td><td>${one.reason}</td></tr>`)}</tbody></table></div>`;
+      <tbody>${decisions.map(
+        (
+          one,
+        ) => html`<tr><td class="mono">${clockMark(Date.parse(one.at))}</td><td class="one-line">${one.from} → ${one.to}</td>
+        <td><span class="badge">${one.trigger}</span></td><td>${one.reason}</td></tr>`,
+      )}</tbody></table></div>`;
   }
 
   /**
@@ -133,13 +172,20 @@ class ServicesScreen extends Part {
     event.preventDefault();
     const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
     const bounds = { min: Number(form.get('min')), max: Number(form.get('max')) };
-    if (await attempt(`Service ${service.metadata.name} scaled`, () => post(`${path(service)}/scale`, bounds))) this.services.refresh();
+    if (await attempt(`Service ${service.metadata.name} scaled`, () => post(`${path(service)}/scale`, bounds)))
+      this.services.refresh();
   }
 
   /** @param {Service} service */
   async rollBack(service) {
     const { name } = service.metadata;
-    if (await confirm({ title: `Roll ${name} back?`, text: 'The previous revision replaces the replicas one after the other.', yes: 'Roll back' })) {
+    if (
+      await confirm({
+        title: `Roll ${name} back?`,
+        text: 'The previous revision replaces the replicas one after the other.',
+        yes: 'Roll back',
+      })
+    ) {
       await attempt(`Service ${name} rolls back`, () => post(`${path(service)}/rollback`));
     }
   }
@@ -147,7 +193,13 @@ class ServicesScreen extends Part {
   /** @param {Service} service */
   async removeService(service) {
     const { name } = service.metadata;
-    if (await confirm({ title: `Delete ${name}?`, text: 'Its replicas finish their open requests and stop. New requests get 404.', yes: 'Delete the service' })) {
+    if (
+      await confirm({
+        title: `Delete ${name}?`,
+        text: 'Its replicas finish their open requests and stop. New requests get 404.',
+        yes: 'Delete the service',
+      })
+    ) {
       await attempt(`Service ${name} deleted`, () => call('DELETE', path(service)));
     }
   }

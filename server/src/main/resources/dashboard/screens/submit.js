@@ -18,10 +18,17 @@ const PAUSE_MILLIS = 500;
 const MAX_CHARACTERS = 65_536;
 
 /** Returns lines of NAME=VALUE as a map. */
-const pairs = (text = '') => text.trim() && Object.fromEntries(text.split('\n').filter((line) => line.trim()).map((line) => {
-  const [name, ...value] = line.split('=');
-  return [name.trim(), value.length ? value.join('=') : null];
-}));
+const pairs = (text = '') =>
+  text.trim() &&
+  Object.fromEntries(
+    text
+      .split('\n')
+      .filter((line) => line.trim())
+      .map((line) => {
+        const [name, ...value] = line.split('=');
+        return [name.trim(), value.length ? value.join('=') : null];
+      }),
+  );
 
 /**
  * Returns the form as a job file. Values are written as JSON, which is YAML too.
@@ -38,7 +45,10 @@ function jobFile({ gpus, gpuType, workers, retries, limit, env, secrets, realm, 
     secrets: pairs(secrets),
     realm: realm === 'real' ? '' : realm,
   };
-  return Object.entries(keys).filter(([, value]) => value || value === 0).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join('');
+  return Object.entries(keys)
+    .filter(([, value]) => value || value === 0)
+    .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
+    .join('');
 }
 
 /** @param {{dollars: number | null, dollarsPerHour: number | null, seconds: number | null} | null} cost */
@@ -52,7 +62,16 @@ class SubmitScreen extends Part {
     new Watch(this, live, 'cluster');
     new Watch(this, router, 'route');
     /** @type {Record<string, string>} */
-    this.values = { name: 'my-job', run: 'nvidia-smi', gpus: '1', workers: '1', queue: '', priority: '', limit: '', realm: '' };
+    this.values = {
+      name: 'my-job',
+      run: 'nvidia-smi',
+      gpus: '1',
+      workers: '1',
+      queue: '',
+      priority: '',
+      limit: '',
+      realm: '',
+    };
     /** @type {string | undefined} the file, once it was edited by hand */
     this.edited = undefined;
     /** @type {unknown} */
@@ -60,8 +79,14 @@ class SubmitScreen extends Part {
     this.sending = false;
     this.timer = 0;
     this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => queueChoices(myName(), signal));
-    this.secrets = new Fresh(this, (/** @type {AbortSignal} */ signal) => get(`/api/v1/secrets${query({ user: anonymous() ? myName() : '' })}`, signal));
-    this.estimate = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.send('/api/v1/estimates', signal), 30_000);
+    this.secrets = new Fresh(this, (/** @type {AbortSignal} */ signal) =>
+      get(`/api/v1/secrets${query({ user: anonymous() ? myName() : '' })}`, signal),
+    );
+    this.estimate = new Fresh(
+      this,
+      (/** @type {AbortSignal} */ signal) => this.send('/api/v1/estimates', signal),
+      30_000,
+    );
   }
 
   disconnectedCallback() {
@@ -80,7 +105,10 @@ class SubmitScreen extends Part {
   }
 
   asYaml() {
-    return /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router)).route.filters.as === 'yaml';
+    return (
+      /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router)).route.filters.as ===
+      'yaml'
+    );
   }
 
   file() {
@@ -143,15 +171,32 @@ class SubmitScreen extends Part {
   }
 
   render() {
-    if (!maySubmit()) return html`<h1>Submit a job</h1>${empty('Your role may not submit jobs', 'Ask an administrator for a token with the role submitter.')}`;
+    if (!maySubmit())
+      return html`<h1>Submit a job</h1>${empty('Your role may not submit jobs', 'Ask an administrator for a token with the role submitter.')}`;
     return html`<div class="screen-head"><h1>Submit a job</h1><span @click=${() => this.estimate.refresh()}>
-        ${segments('Input', 'as', [['', 'Form'], ['yaml', 'YAML']], this.asYaml() ? 'yaml' : '')}</span></div>
+        ${segments(
+          'Input',
+          'as',
+          [
+            ['', 'Form'],
+            ['yaml', 'YAML'],
+          ],
+          this.asYaml() ? 'yaml' : '',
+        )}</span></div>
       <div class="job"><form class="panel" @input=${this.typed} @submit=${this.submit}><div class="body stack">
-        ${this.asYaml() ? html`<textarea class="mono" name="file" rows="16" required maxlength=${MAX_CHARACTERS} spellcheck="false"
-          aria-label="Job file" .value=${bound(this.file())}></textarea>` : this.form()}
+        ${
+          this.asYaml()
+            ? html`<textarea class="mono" name="file" rows="16" required maxlength=${MAX_CHARACTERS} spellcheck="false"
+          aria-label="Job file" .value=${bound(this.file())}></textarea>`
+            : this.form()
+        }
         ${problemMark(this.refusal)}
-        <div class="form">${anonymous() ? html`<label class="field"><span>User</span><input name="user" required pattern="[A-Za-z0-9._@\\-]{1,64}"
-          title="1 to 64 letters, digits and . _ @ -" value=${myName()}></label>` : nothing}
+        <div class="form">${
+          anonymous()
+            ? html`<label class="field"><span>User</span><input name="user" required pattern="[A-Za-z0-9._@\\-]{1,64}"
+          title="1 to 64 letters, digits and . _ @ -" value=${myName()}></label>`
+            : nothing
+        }
           <span class="grow"></span><button class="primary" ?disabled=${this.sending || !this.values.realm}>Submit</button></div></div></form>
       <section class="panel why-panel" aria-live="polite"><header><h2>Estimate</h2></header><div class="body">${this.outlook()}</div></section></div>`;
   }

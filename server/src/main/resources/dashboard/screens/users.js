@@ -13,7 +13,8 @@ import { detail, listing } from '../parts/table.js';
  */
 
 /** An administrator's own token may be the last one; `stoker token rotate` replaces it. @param {Token} token */
-const offersRevoke = (token) => mayRevoke(token) && token.id !== myToken() && !(token.role === 'admin' && token.user === myName());
+const offersRevoke = (token) =>
+  mayRevoke(token) && token.id !== myToken() && !(token.role === 'admin' && token.user === myName());
 
 /** Users and their tokens. The server shows ordinary users only themselves. */
 class UsersScreen extends Part {
@@ -30,8 +31,11 @@ class UsersScreen extends Part {
   /** @returns {import('../parts/table.js').Column<User>[]} */
   userColumns() {
     return [
-      ['User', ({ name, disabled, disabledBy }) => html`<a class="name" href=${link('jobs', '', { user: name })}>${name}</a>
-        ${disabled ? html`<span class="badge why">disabled${disabledBy ? ` by ${disabledBy}` : ''}</span>` : nothing}`],
+      [
+        'User',
+        ({ name, disabled, disabledBy }) => html`<a class="name" href=${link('jobs', '', { user: name })}>${name}</a>
+        ${disabled ? html`<span class="badge why">disabled${disabledBy ? ` by ${disabledBy}` : ''}</span>` : nothing}`,
+      ],
       ['Role', ({ role }) => role ?? '–'],
       ['Groups', ({ groups }) => groups.join(', ') || '–'],
       ['Member of', ({ queues }) => queues.join(', ') || '–'],
@@ -48,20 +52,44 @@ class UsersScreen extends Part {
   /** @param {User} user */
   action({ name, disabled }) {
     if (!mayAdminister() || name === myName()) return nothing;
-    const remove = this.users.button('Delete', name, 'Their tokens, secrets, services and schedules are deleted for good. Ended jobs and usage stay.');
-    return disabled ? [this.users.button('Enable', name), remove] : this.users.button('Disable', name, 'Their sign-ins, shells and scheduled runs end at once. Their jobs continue.');
+    const remove = this.users.button(
+      'Delete',
+      name,
+      'Their tokens, secrets, services and schedules are deleted for good. Ended jobs and usage stay.',
+    );
+    return disabled
+      ? [this.users.button('Enable', name), remove]
+      : this.users.button(
+          'Disable',
+          name,
+          'Their sign-ins, shells and scheduled runs end at once. Their jobs continue.',
+        );
   }
 
   /** @returns {import('../parts/table.js').Column<Token>[]} */
   tokenColumns() {
     return [
-      ['Token', ({ id }) => html`<span class="mono">${id}</span> ${id === myToken() ? html`<span class="badge">this browser</span>` : nothing}`],
+      [
+        'Token',
+        ({ id }) =>
+          html`<span class="mono">${id}</span> ${id === myToken() ? html`<span class="badge">this browser</span>` : nothing}`,
+      ],
       ['User', ({ user }) => user],
       ['Role', ({ role, queues }) => html`${role}${detail(queues.join(', '))}`],
       ['Note', ({ note }) => note || '–'],
       ['Last used', ({ usedAt }) => dateMark(usedAt)],
-      ['Expires', ({ expiresAt, expired }) => (expiresAt ? html`${dateMark(expiresAt)}${detail(expired && 'expired')}` : 'never')],
-      ['', (token) => (offersRevoke(token) ? this.tokens.button('Revoke', token.id, 'Whatever uses this token loses access at once.') : nothing), 'row-actions'],
+      [
+        'Expires',
+        ({ expiresAt, expired }) => (expiresAt ? html`${dateMark(expiresAt)}${detail(expired && 'expired')}` : 'never'),
+      ],
+      [
+        '',
+        (token) =>
+          offersRevoke(token)
+            ? this.tokens.button('Revoke', token.id, 'Whatever uses this token loses access at once.')
+            : nothing,
+        'row-actions',
+      ],
     ];
   }
 }

@@ -10,10 +10,21 @@ import { empty, problemMark, warningMark } from '../parts/marks.js';
  * @typedef {{change: string, runs: number, basis: string, cutShort: boolean, measures: Measure[]}} Result
  */
 
-const POLICIES = [['order', 'Order'], ['place', 'Placement'], ['backfill', 'Backfill'], ['preemption', 'Preemption']];
+const POLICIES = [
+  ['order', 'Order'],
+  ['place', 'Placement'],
+  ['backfill', 'Backfill'],
+  ['preemption', 'Preemption'],
+];
 
 /** @type {Record<string, (value: number) => string>} */
-const UNITS = { seconds: duration, ratio: (value) => percent(value, 1), count: trim, gpu_hours: (value) => `${trim(value)} GPU-h`, dollars };
+const UNITS = {
+  seconds: duration,
+  ratio: (value) => percent(value, 1),
+  count: trim,
+  gpu_hours: (value) => `${trim(value)} GPU-h`,
+  dollars,
+};
 
 /** @type {(unit: string, value: number | null) => string} */
 const shown = (unit, value) => (value === null ? '–' : UNITS[unit](value));
@@ -22,7 +33,9 @@ const shown = (unit, value) => (value === null ? '–' : UNITS[unit](value));
 function difference({ unit, asItIs, changed, mayBeChance }) {
   if (asItIs === null || changed === null) return '';
   const size = shown(unit, Math.abs(changed - asItIs));
-  return size === shown(unit, 0) ? '=' : `${mayBeChance ? '~' : ''}${changed > asItIs ? '+' : '−'}${size.replace('%', ' points')}`;
+  return size === shown(unit, 0)
+    ? '='
+    : `${mayBeChance ? '~' : ''}${changed > asItIs ? '+' : '−'}${size.replace('%', ' points')}`;
 }
 
 /** Simulates a copy of the cluster as it is and with changes. */
@@ -47,17 +60,32 @@ class WhatIfScreen extends Part {
     this.requestUpdate();
     this.run = await post('/api/v1/what-if', {
       policy: Object.fromEntries(POLICIES.map(([key]) => [key, text(key)])),
-      addNodes: number('addNodes'), loseNode: text('loseNode'), queue: text('queue'), quotaGpus: number('quotaGpus'), forecast: form.has('forecast'),
-    }).then((result) => ({ result }), (problem) => ({ problem }));
+      addNodes: number('addNodes'),
+      loseNode: text('loseNode'),
+      queue: text('queue'),
+      quotaGpus: number('quotaGpus'),
+      forecast: form.has('forecast'),
+    }).then(
+      (result) => ({ result }),
+      (problem) => ({ problem }),
+    );
     this.requestUpdate();
   }
 
   render() {
-    if (!seesAll()) return html`<h1>What-if</h1>${empty('A what-if needs access to all queues', 'Your token is limited to some queues.')}`;
+    if (!seesAll())
+      return html`<h1>What-if</h1>${empty('A what-if needs access to all queues', 'Your token is limited to some queues.')}`;
     const policy = this.policy.value;
-    const queues = (this.queues.value?.items ?? []).map((/** @type {{metadata: {name: string}}} */ one) => one.metadata.name);
+    const queues = (this.queues.value?.items ?? []).map(
+      (/** @type {{metadata: {name: string}}} */ one) => one.metadata.name,
+    );
     /** @type {(name: string, label: string, unchanged: string, choices: string[]) => unknown} */
-    const choice = (name, label, unchanged, choices) => html`<label class="field"><span>${label}</span><select name=${name}>
+    const choice = (
+      name,
+      label,
+      unchanged,
+      choices,
+    ) => html`<label class="field"><span>${label}</span><select name=${name}>
       <option value="">${unchanged}</option>${choices.map((one) => html`<option>${one}</option>`)}</select></label>`;
     return html`<div class="screen-head"><h1>What-if</h1><span class="badge simulated">forecast</span>
         <span class="muted">Runs a copy of the cluster until its work is done. Nothing is changed.</span></div>
@@ -77,8 +105,12 @@ class WhatIfScreen extends Part {
   table({ change, runs, basis, cutShort, measures }) {
     return html`<header><h2>${change}</h2></header><div class="table-wrap" tabindex="0"><table>
       <thead><tr><th>Measure</th><th class="num">As it is</th><th class="num">Changed</th><th class="num">Difference</th></tr></thead>
-      <tbody>${measures.map((one) => html`<tr data-measure=${one.key}><td>${one.label}</td><td class="num">${shown(one.unit, one.asItIs)}</td>
-        <td class="num">${shown(one.unit, one.changed)}</td><td class="num name">${difference(one)}</td></tr>`)}</tbody></table></div>
+      <tbody>${measures.map(
+        (
+          one,
+        ) => html`<tr data-measure=${one.key}><td>${one.label}</td><td class="num">${shown(one.unit, one.asItIs)}</td>
+        <td class="num">${shown(one.unit, one.changed)}</td><td class="num name">${difference(one)}</td></tr>`,
+      )}</tbody></table></div>
       <div class="body">${warningMark(cutShort && 'A run reached its step limit; what came later is missing.')}
         <p class="faint">Means of ${plural(runs, 'run')}; ${basis}. ~ marks a difference that may be chance, – a value that was never reached.</p></div>`;
   }
