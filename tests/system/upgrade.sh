@@ -3,10 +3,10 @@
 # usage: tests/system/upgrade.sh [COMMIT]      from each release without a commit
 # The builds of these releases are kept in STOKER_CACHE.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
+# piece: 0.4.0 120s shared e6b3e274
 # piece: 0.3.0 180s shared c1322a97
 # piece: 0.2.0 120s shared fa66967b
 # piece: 0.1.0 120s shared c0a9fa77
-# covers: tests/system/fixture tests/system/package protocol */FeatureLevel.java */control/state/* *.sql
 # needs: zip zip
 # needs: git git
 # needs: jq jq
@@ -15,7 +15,7 @@ set -euo pipefail
 # shellcheck source=tests/system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 first_release=c0a9fa77
-releases=(c1322a97 fa66967b "$first_release")
+releases=(e6b3e274 c1322a97 fa66967b "$first_release")
 builds=$STOKER_CACHE/releases
 (($# == 0)) || releases=("$@")
 
@@ -67,6 +67,15 @@ cluster_works() {
   job_is "$running" "RUNNING 1" || fail "job $running no longer runs its first attempt"
 }
 
+# An upgraded cluster keeps the policies with which its release began.
+keeps_policies_of() {
+  local policy policies=(lostAfter=2m privateShm=true userShare=on probation=on backfill=easy)
+  case $1 in
+    c1322a97 | fa66967b | "$first_release") policies=(lostAfter=0s privateShm=false userShare=off probation=off) ;;
+  esac
+  for policy in "${policies[@]}"; do expect "$policy" cli policy -o name; done
+}
+
 upgrade_from() {
   local previous=$builds/$1/stoker lease="" completed held name
   section "upgrade from $1"
@@ -85,10 +94,7 @@ upgrade_from() {
   stop controller
   start_controller
   await "feature level $level" prints "feature level $level" cli events --type FeatureLevelRaised
-  expect lostAfter=0s cli policy -o name
-  expect privateShm=false cli policy -o name
-  expect userShare=off cli policy -o name
-  expect probation=off cli policy -o name
+  keeps_policies_of "$1"
   cluster_works
   for name in n1 n2; do
     section "the new agent on $name"
