@@ -191,8 +191,11 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
     /// {@return the level at which the trials of a seed start}
     public static int firstLevelOf(long seed) {
         List<Integer> released = ClusterFeature.RELEASED_LEVELS;
+        long upgrade = seed / 13;
+        // Each round starts one level later. Otherwise one level would get all multiples of 5,
+        // most of which are outage and stall trials.
         return seed % 13 == 11
-                ? released.get((int) (seed / 13 % released.size()))
+                ? released.get((int) ((upgrade + upgrade / released.size()) % released.size()))
                 : FeatureLevel.NEWEST;
     }
 

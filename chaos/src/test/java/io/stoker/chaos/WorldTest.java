@@ -93,7 +93,7 @@ class WorldTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"11, 2", "24, 7", "37, 14", "50, 15", "63, 16"})
+    @CsvSource({"11, 2", "24, 7", "37, 14", "102, 15", "63, 16"})
     @Slow
     void runsJobsBeforeAndAfterAnUpgrade(long seed, int level) {
         List<String> events = new ArrayList<>();
