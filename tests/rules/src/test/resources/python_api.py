@@ -11,6 +11,7 @@ from pathlib import Path
 PACKAGE = Path(sys.argv[1])
 # Only `Client` makes a `Job`.
 INTERNAL = {"stoker.Job.__init__"}
+PUBLIC_SUBPACKAGES = ["warm"]
 
 
 def is_public(name: str) -> bool:
@@ -41,7 +42,7 @@ def find(module: str, name: str) -> ast.stmt:
         if isinstance(node, ast.ImportFrom) and node.level == 1:
             for alias in node.names:
                 if (alias.asname or alias.name) == name:
-                    return find(node.module, alias.name) if node.module else node
+                    return find(str(Path(module).with_name(node.module)), alias.name) if node.module else node
     return dict(definitions(body))[name]
 
 
@@ -96,10 +97,11 @@ def describe_module(module: str) -> Iterator[str]:
     defined = dict(definitions(parse(module)))
     listed = defined.get("__all__")
     names = ast.literal_eval(listed.value) if isinstance(listed, ast.Assign) else filter(is_public, defined)
-    prefix = f"{PACKAGE.name}.{module}".removesuffix(".__init__")
+    prefix = f"{PACKAGE.name}.{module}".replace("/", ".").removesuffix(".__init__")
     for name in names:
         yield from describe(f"{prefix}.{name}", find(module, name))
 
 
 modules = [file.stem for file in PACKAGE.glob("*.py") if is_public(file.stem)]
+modules += [f"{name}/__init__" for name in PUBLIC_SUBPACKAGES if (PACKAGE / name).is_dir()]
 print(*sorted({fact for module in modules for fact in describe_module(module)}), sep="\n")

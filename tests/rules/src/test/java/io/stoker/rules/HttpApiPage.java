@@ -69,25 +69,26 @@ final class HttpApiPage {
     /// {@return the page, with the head of its present text}
     static String of(String present) throws IOException {
         String head = present.substring(0, present.indexOf("<!-- Made from the code"));
+        JsonNode api = fetch("/openapi.json");
+        HttpApiPage page = new HttpApiPage(api.at("/components/schemas"));
+        page.lines.add(head + ReferencePages.MADE);
+        page.routes(api.get("paths"));
+        page.errors(fetch("/problems").get("problems"));
+        page.schemas();
+        return String.join("\n", page.lines) + "\n";
+    }
+
+    /// {@return the reply of a new server}
+    static JsonNode fetch(String path) throws IOException {
         try (LiveShell shell = LiveShell.start(ShellConfig.DEFAULT, InstantSource.system());
                 Metrics metrics = Metrics.of(shell, "0");
                 HttpFaces server =
                         HttpFaces.start(
                                 HttpConfig.loopback(0, "0"), shell, Optional.empty(), metrics)) {
-            JsonNode api = get(server, "/openapi.json");
-            HttpApiPage page = new HttpApiPage(api.at("/components/schemas"));
-            page.lines.add(head + ReferencePages.MADE);
-            page.routes(api.get("paths"));
-            page.errors(get(server, "/problems").get("problems"));
-            page.schemas();
-            return String.join("\n", page.lines) + "\n";
-        }
-    }
-
-    private static JsonNode get(HttpFaces server, String path) throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + server.port() + path);
-        try (InputStream in = uri.toURL().openStream()) {
-            return new JsonMapper().readTree(in);
+            URI uri = URI.create("http://127.0.0.1:" + server.port() + path);
+            try (InputStream in = uri.toURL().openStream()) {
+                return new JsonMapper().readTree(in);
+            }
         }
     }
 

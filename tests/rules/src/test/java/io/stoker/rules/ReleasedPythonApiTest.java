@@ -50,7 +50,12 @@ class ReleasedPythonApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"released-python-api-0.2.0.txt", "released-python-api-0.3.0.txt"})
+    @ValueSource(
+            strings = {
+                "released-python-api-0.2.0.txt",
+                "released-python-api-0.3.0.txt",
+                "released-python-api-0.4.0.txt"
+            })
     void theReleasedApiIsUnchanged(String file) throws Exception {
         List<String> today = describe(Tidy.repository().resolve("python/stoker"));
         Files.write(RULES.resolve("target/released-python-api.txt"), today);
