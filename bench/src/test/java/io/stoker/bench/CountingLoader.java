@@ -15,6 +15,7 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.util.HashSet;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.Set;
 
 /// Loads Stoker's classes once more, so that each call and each turn of a loop in the core counts
@@ -38,6 +39,15 @@ final class CountingLoader extends ClassLoader {
                 ClassFile.of(
                         ClassFile.ClassHierarchyResolverOption.of(
                                 ClassHierarchyResolver.ofResourceParsing(parent).cached()));
+    }
+
+    /// {@return the case with this simple name, whose steps are counted}
+    GrowthCase growthCase(String name) {
+        return ServiceLoader.load(GrowthCase.class, this).stream()
+                .filter(one -> one.type().getSimpleName().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .get();
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.stoker.testing.Slow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,13 +103,13 @@ class GrowthTest {
     private double stepsPerJob(String feature, String backfill) {
         return simulated.computeIfAbsent(
                 List.of(feature, backfill),
-                _ -> stepsPerUnit(load("Features").variant(feature, backfill), 70));
+                _ -> stepsPerUnit(loader.growthCase("Features").variant(feature, backfill), 70));
     }
 
     private double stepsPerJob(String policy, String mix, int nodes) {
         return simulated.computeIfAbsent(
                 List.of(policy, mix, nodes),
-                _ -> stepsPerUnit(load("Overloaded").variant(policy, mix), nodes));
+                _ -> stepsPerUnit(loader.growthCase("Overloaded").variant(policy, mix), nodes));
     }
 
     /// The counter would miss nothing that grows: a case that looks at each node fails.
@@ -120,19 +119,11 @@ class GrowthTest {
     }
 
     private double stepsPerUnit(String name, int size) {
-        return stepsPerUnit(load(name), size);
+        return stepsPerUnit(loader.growthCase(name), size);
     }
 
     private static double stepsPerUnit(GrowthCase work, int size) {
         long units = work.run(size);
         return (double) Steps.count() / units;
-    }
-
-    private GrowthCase load(String name) {
-        return ServiceLoader.load(GrowthCase.class, loader).stream()
-                .filter(one -> one.type().getSimpleName().equals(name))
-                .findFirst()
-                .orElseThrow()
-                .get();
     }
 }
