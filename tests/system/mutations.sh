@@ -1,10 +1,9 @@
 #!/bin/bash
-# PIT plants small faults in the agent's core and in the server's access checks. Each package's own tests must catch 80 %;
-# the score varies with the load, because a timeout counts as caught.
+# PIT plants small faults in the agent's core and in the server's access checks. Each package's own tests must catch 85 %.
+# A timeout counts as caught, but costs over 10 s and a new JVM: give each loop in these tests a bound.
 # usage: tests/system/mutations.sh [agent|server [CLASS]]      the report is MODULE/target/pit/index.html
-# piece: agent 300s shared agent
-# piece: server 900s shared server
-# covers: */agent/core/* */server/access/*
+# piece: agent 180s shared agent
+# piece: server 420s shared server
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -33,4 +32,4 @@ exec "$JAVA_HOME/bin/java" "${options[@]}" -cp "target/test-classes:target/class
   org.pitest.mutationtest.commandline.MutationCoverageReport \
   --targetClasses "$target.${2:-}*" --targetTests "$target.*Test" --mutableCodePaths "$PWD/target/classes" \
   --sourceDirs src/main/java --reportDir target/pit --outputFormats HTML,CSV --verbosity NO_SPINNER \
-  --threads 1 --jvmArgs "${options[*]}" --timeoutConst 10000 --mutationThreshold 80
+  --threads 1 --jvmArgs "${options[*]}" --timeoutConst 10000 --mutationThreshold 85

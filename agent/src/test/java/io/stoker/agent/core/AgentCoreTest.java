@@ -583,7 +583,8 @@ class AgentCoreTest {
                                 OptionalLong.of(left)));
         step(new AgentInput.Begin());
         List<Stage> told = new ArrayList<>();
-        for (long end = now + left; now < end; ) {
+        long end = now + left;
+        for (int steps = 0; steps < 100 && now < end; steps++) {
             told.addAll(told(at(Math.min(core.wakeAt(), end), new AgentInput.Tick())));
         }
 

@@ -6,6 +6,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.health.WorkerWait;
 import java.util.ArrayList;
@@ -98,5 +99,47 @@ class DeadlinesTest {
         pass(2);
 
         assertThat(WorkerWait.problem(reported)).contains("process 4711");
+    }
+
+    @Test
+    void heartbeatsCarryAWaitFromItsFirstFullSecond() {
+        pass(1);
+        assertThat(reported).hasSize(1);
+        step(new AgentInput.WorkerUp(KEY, 4_711));
+        now += 1;
+        step(new AgentInput.StopWaits(KEY, "its epilog", "", 0));
+
+        now += 999;
+        step(new AgentInput.Tick());
+        assertThat(reported).isEmpty();
+
+        pass(1);
+        assertThat(reported)
+                .containsExactly(
+                        new WorkerWait(new RunningWorker(7, 3, 0), "its epilog", "", 1_999, false));
+    }
+
+    @Test
+    void aStartHasFiveMoreSecondsAfterAPauseOfTheAgent() {
+        now += 60_000;
+        pass(5);
+        assertThat(aborts).isEmpty();
+
+        pass(1);
+
+        assertThat(aborts).hasSize(1);
+    }
+
+    @Test
+    void aStepWithoutItsOwnTimeoutDoesNotProlongAStop() {
+        step(new AgentInput.WorkerUp(KEY, 4_711));
+        step(new AgentInput.StopWaits(KEY, "its outputs", "", 0));
+        pass(20);
+        step(new AgentInput.StopWaits(KEY, "its epilog", "", 0));
+        step(new AgentInput.StopOrdered(KEY, Cause.CANCELLED, 0));
+
+        pass(11);
+
+        assertThat(WorkerWait.problem(reported)).contains("its epilog");
     }
 }

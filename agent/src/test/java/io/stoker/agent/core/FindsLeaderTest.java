@@ -237,4 +237,44 @@ class FindsLeaderTest {
 
         assertThat(core.wakeAt() - now).isEqualTo(AgentCore.Settings.DEFAULT.answerMillis());
     }
+
+    @Test
+    void leavesALeaderThatWasReplacedAndSaysWhy() {
+        step(new AgentInput.Begin());
+        registered(3, "x");
+        step(new AgentInput.Disconnected("killed"));
+        nextCall();
+
+        assertThat(registered(2, "x"))
+                .containsExactly(
+                        new AgentAction.Note(
+                                AgentAction.Level.WARN,
+                                "ignored a controller of term 2: one of term 3 leads"),
+                        new AgentAction.CloseStream("it is no longer the leader"));
+        assertThat(core.wakeAt()).isEqualTo(now + 100);
+    }
+
+    @Test
+    void logsAChangeOfLeaderOnlyWhenItWasRegistered() {
+        step(new AgentInput.Begin());
+        assertThat(step(notLeader("b:1"))).noneMatch(AgentAction.Note.class::isInstance);
+        registered(3, "x");
+
+        assertThat(step(notLeader("c:1")).toString()).contains("another controller is now");
+    }
+
+    @Test
+    void waitsAQuarterAsLongForOneOfSeveralControllers() {
+        step(new AgentInput.Begin());
+
+        assertThat(core.wakeAt()).isEqualTo(now + 2_500);
+    }
+
+    @Test
+    void tellsTheSameLeaderOfChangedHardware() {
+        step(new AgentInput.Begin());
+        registered(3, "x");
+
+        assertThat(called(step(new AgentInput.DescriptionChanged()))).contains("a:1");
+    }
 }

@@ -122,4 +122,50 @@ class RegistrationTest {
                 .contains(new AgentAction.Say(fault));
         assertThat(agent.log()).endsWith("GPU 0: fell off the bus");
     }
+
+    @Test
+    void keepsItsOwnHeartbeatWhenTheControllerNamesNone() {
+        agent.step(new AgentInput.Registered(0, SteppedAgent.LEASE, 0));
+
+        assertThat(agent.core.wakeAt()).isEqualTo(1_000);
+    }
+
+    @Test
+    void waitsThreeHeartbeatsForItsOnlyControllerWhenTheLeaseIsShort() {
+        agent.leaderAnswers = false;
+        agent.step(new AgentInput.Registered(0, 2_000, 1_000));
+        agent.until(4_000);
+
+        assertThat(agent.times(AgentAction.CloseStream.class)).containsExactly(4_000L);
+    }
+
+    @Test
+    void theShellLearnsOfTheLeaseAndOfOtherControllers() {
+        var settings = AgentCoreSettingsBuilder.builder(AgentCore.Settings.DEFAULT).leaseMillis(0);
+
+        assertThat(agent.core.leased()).isTrue();
+        assertThat(new AgentCore(settings.build(), 0, Predecessor.NONE).leased()).isFalse();
+        assertThat(agent.core.severalControllers()).isFalse();
+    }
+
+    @Test
+    void repeatsEachReportThreeSecondsAfterItWasLastSent() {
+        agent.until(100);
+        agent.step(new AgentInput.GpuFailed(0, "Xid 79"));
+        agent.until(1_200);
+        agent.step(new AgentInput.GpuFailed(1, "Xid 79"));
+        agent.until(7_000);
+
+        assertThat(agent.times(Message.GpuFault.class))
+                .containsExactly(100L, 1_200L, 3_100L, 4_200L, 6_100L);
+    }
+
+    @Test
+    void storesARepeatedAcknowledgementOnce() {
+        agent.run(SteppedAgent.JOB);
+
+        agent.step(new AgentInput.ReportSeen(1));
+
+        assertThat(agent.all(AgentAction.RememberSeen.class)).hasSize(1);
+    }
 }

@@ -41,4 +41,16 @@ class RepeatedFaultTest {
         assertThat(failThenRegister(0)).hasSize(1);
         assertThat(faults(4_000, new AgentInput.Tick())).isEmpty();
     }
+
+    @Test
+    void keepsSixteenDifferentFaultsOfEachGpuDuringAnOutage() {
+        for (int i = 0; i < 40; i++) {
+            core.step(0, new AgentInput.GpuFailed(0, "Xid " + i / 2));
+        }
+
+        assertThat(failThenRegister(FeatureLevel.NEWEST))
+                .map(fault -> fault.gpu() + ": " + fault.message())
+                .hasSize(17)
+                .endsWith("0: Xid 15", "2: Xid 79");
+    }
 }

@@ -92,4 +92,29 @@ class StartOrdersTest {
         assertThat(agent.times(AgentAction.Note.class)).containsExactly(30_000L, 60_000L);
         assertThat(agent.log().getLast()).contains("is stuck");
     }
+
+    @Test
+    void theLogSaysWhyAStartWasIgnored() {
+        agent.order(WORKER, JOB);
+        agent.order(new WorkerKey(7, 2, 0), JOB);
+        assertThat(agent.log())
+                .endsWith("ignored the start of job 7 rank 0 (epoch 2): epoch 3 is newer");
+
+        agent.loseLeader();
+        agent.until(7_999);
+        agent.order(new WorkerKey(8, 4, 0), JOB);
+        agent.until(8_000);
+        agent.order(new WorkerKey(9, 5, 0), JOB);
+
+        assertThat(agent.all(AgentAction.Launch.class)).hasSize(2);
+        assertThat(agent.log())
+                .endsWith("ignored the start of job 9 rank 0 (epoch 5): this node's lease is over");
+    }
+
+    @Test
+    void aWorkerWithoutLimitsStoresNone() {
+        agent.run(JOB);
+
+        assertThat(agent.all(AgentAction.RememberLimits.class)).isEmpty();
+    }
 }

@@ -222,4 +222,15 @@ class WitnessedLeaseTest {
         assertThat(next.register(0).core.leaseEndsAt()).isEqualTo(10_500);
         assertThat(next.all(AskWitness.class)).hasSize(4).allMatch(one -> one.request().release());
     }
+
+    @Test
+    void asksAWitnessAgainWhenItsAddressChanges() {
+        var moved = new Order.Witness(4, "n4", "127.0.0.2", "contact");
+        List<Order.Witness> after = List.of(FOUR.get(0), FOUR.get(1), FOUR.get(2), moved);
+
+        agent.assign(2, after, after);
+        agent.until(5_000);
+
+        assertThat(agent.all(AskWitness.class)).map(AskWitness::witness).containsExactly(moved);
+    }
 }

@@ -20,6 +20,8 @@ import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +52,7 @@ class WorkerStopsTest {
         assertThat(agent.all(AskToSave.class))
                 .containsExactly(new AskToSave(WORKER, SaveReason.TIME_LIMIT, 25_000));
         assertThat(agent.times(Tell.class)).startsWith(61_007L).endsWith(81_007L);
+        assertThat(agent.log()).contains("stopping " + WORKER + " without a controller: TIMEOUT");
         assertThat(exit().cause()).isEqualTo(Cause.TIMEOUT);
     }
 
@@ -160,6 +163,7 @@ class WorkerStopsTest {
             assertThat(agent.all(AgentAction.RememberCheckpoint.class)).hasSize(1);
         }
         assertThat(agent.all(AgentAction.ShowGang.class)).hasSize(2);
+        assertThat(agent.log().getLast()).endsWith("it left its gang");
     }
 
     @Test
@@ -175,5 +179,34 @@ class WorkerStopsTest {
         assertThat(agent.times(Note.class)).containsExactly(90_000L, 100_000L);
         assertThat(agent.log().getFirst()).contains("job 7", "is stuck", "its epilog");
         assertThat(agent.log().getLast()).contains("no longer stuck");
+    }
+
+    @Test
+    void termSaysHowLongIsLeftUntilKill() {
+        agent.run(JOB);
+        agent.until(5_000);
+
+        agent.step(new AgentInput.StopOrdered(WORKER, Cause.CANCELLED, 20_000));
+
+        assertThat(agent.all(Tell.class))
+                .containsExactly(new Tell(WORKER, AgentAction.Stage.TERM, Cause.CANCELLED, 20_000));
+    }
+
+    @Test
+    void ofAdoptedWorkersOnlyTheFirstReportsAnUnheardNotice() {
+        var second = new WorkerKey(7, 3, 1);
+        var found = new Predecessor.Found(4_711, "USR1", 0);
+        var next =
+                new SteppedAgent(
+                        WitnessState.fresh("here"),
+                        Map.of(WORKER, found, second, found),
+                        OptionalLong.empty());
+
+        next.step(new AgentInput.NoticeUnheard(WORKER));
+        next.step(new AgentInput.NoticeUnheard(second));
+
+        assertThat(next.all(AgentAction.RememberCheckpoint.class))
+                .map(AgentAction.RememberCheckpoint::key)
+                .containsExactly(WORKER);
     }
 }

@@ -57,4 +57,14 @@ class AllowancesTest {
         assertThat(allowances.take(tess, 1 << 20, 0)).isZero();
         assertThat(allowances.take(tess, 1 << 20, 0)).isPositive();
     }
+
+    @Test
+    void amongManyUsersAnEmptyBucketIsNotForgotten() {
+        take("ada", 1 << 30, 0);
+        for (int user = 0; user <= 10_000; user++) {
+            take("user" + user, 0, 0);
+        }
+
+        assertThat(take("ada", 1 << 30, 1_000)).isEqualTo(9);
+    }
 }

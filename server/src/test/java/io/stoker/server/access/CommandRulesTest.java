@@ -13,12 +13,15 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.ChangeSettings.Kind;
 import io.stoker.model.Command;
+import io.stoker.model.CronRule;
+import io.stoker.model.DependencyRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ScalingRules;
+import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
@@ -35,6 +38,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -297,5 +301,55 @@ class CommandRulesTest {
                 "root",
                 new Command.ChangeKey(0, "0000abcd", TokenScope.API, ""),
                 change(Kind.KEY, "0000abcd", "models", "chat"));
+    }
+
+    @Test
+    void aScheduleWaitsForNoJobThatDoesNotExistYet() {
+        LongFunction<Command> after =
+                id -> {
+                    var ended = new DependencyRules.Condition(DependencyRules.Kind.AFTEROK, id, 0);
+                    JobSpec job =
+                            JOB.withUser(CommandRules.NOBODY)
+                                    .withInputs(List.of(id))
+                                    .withDependencies(new DependencyRules(false, List.of(ended)));
+                    return new Command.PutSchedule(
+                            0,
+                            new ScheduleSpec(
+                                    "nightly",
+                                    CronRule.utc("@daily"),
+                                    ScheduleSpec.Overlap.SKIP,
+                                    false,
+                                    job),
+                            86_400_000,
+                            "");
+                };
+
+        only(OWNERS, after.apply(1));
+        only("op root", after.apply(99));
+    }
+
+    @Test
+    void anOwnerUndoesNoDependenciesOfAnOperator() {
+        var first = new DependencyRules.Condition(DependencyRules.Kind.AFTEROK, c.submit(JOB), 0);
+        Command none = new Command.SetDependencies(0, 1, DependencyRules.NONE, "");
+        only(OWNERS, none);
+
+        c.given(at ->
+                new Command.SetDependencies(
+                        at, 1, new DependencyRules(false, List.of(first)), "op"));
+
+        only(OPERATORS, none);
+    }
+
+    @Test
+    void aSessionEndsNoLaterThanTheTokenThatBeginsIt() {
+        var rules = new CommandRules(c.all);
+        var ada = new Identity("ada", AccessRole.SUBMITTER, List.of(), "id", 5_000, 0);
+
+        rules.check(ada, create("ada", AccessRole.SUBMITTER, 5_000, TokenScope.API));
+        assertThatThrownBy(() ->
+                        rules.check(
+                                ada, create("ada", AccessRole.SUBMITTER, 5_001, TokenScope.API)))
+                .hasMessage("ada is submitter; only admins give access");
     }
 }

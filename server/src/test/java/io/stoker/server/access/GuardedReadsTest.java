@@ -14,6 +14,7 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.AttemptImageBuilder;
 import io.stoker.model.Cause;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
@@ -32,6 +33,7 @@ import io.stoker.model.WorkerImageBuilder;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.server.TestWaits;
+import io.stoker.server.history.HistoryReader;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.JobProgress;
@@ -300,5 +302,35 @@ class GuardedReadsTest {
                 .hasMessage("job 1 is not known here");
         assertThatThrownBy(() -> c.as("other-op", one -> one.readLog(0, 1, 1, 0, 0, 1)))
                 .hasMessage("job 1 is not known here");
+    }
+
+    @Test
+    void aPastAttemptHidesItsMessage() {
+        JobImage job = c.all.job(1).orElseThrow();
+        var attempt = new HistoryReader.Attempt(1, 1, 1, 2, 3, "OUT_OF_MEMORY", "s3cret");
+
+        assertThat(c.whoSees(views -> views.shown(job, attempt).equals(attempt)))
+                .isEqualTo("ada-viewer " + OWNERS);
+        assertThat(c.as("bob", one -> one.views().shown(job, attempt)).message())
+                .isEqualTo("out of memory");
+    }
+
+    @Test
+    void onlyAnAdministratorLearnsTheDefaultQueueOfAnotherUser() {
+        c.given(at ->
+                new ChangeSettings(
+                        at,
+                        ChangeSettings.Kind.QUEUE,
+                        "lab",
+                        Map.of("admission.members", "bob\n@root"),
+                        "root"));
+
+        assertThat(c.whoSees(views -> views.defaultQueue("bob").equals("lab")))
+                .isEqualTo("bob ada-job root");
+        assertThat(c.as("root", one -> one.views().defaultQueue("ada")).toString())
+                .isEqualTo("default");
+        assertThat(c.as("root", one -> one.views().defaultQueue(CommandRules.NOBODY)).toString())
+                .as("by the Unix group")
+                .isEqualTo("lab");
     }
 }

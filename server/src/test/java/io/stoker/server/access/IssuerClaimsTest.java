@@ -94,4 +94,16 @@ class IssuerClaimsTest {
         assertThat(claims(ADA).config().audiences()).containsExactly("stoker", "client");
         assertThat(claims(ADA).config().toString()).contains("client").doesNotContain("s3cret");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://id.x.org, true",
+        "http://localhost:1, true",
+        "http://id.x.org, false",
+        "ftp://localhost, false",
+        "https:path, false"
+    })
+    void anIssuerNeedsHttpsUnlessItIsOnThisMachine(URI url, boolean accepted) {
+        assertThat(IssuerConfig.isPrivate(url)).isEqualTo(accepted);
+    }
 }

@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSSigner;
@@ -30,12 +31,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,6 +226,7 @@ class IssuerTokensTest {
             var all = new Tokens(c.cluster.controller(), Optional.of(config));
             String issued = signed(claims().expirationTime(new Date(c.guarded.now() + 3_600_000)));
             assertThat(all.readyForLogin()).isFalse();
+            assertThat(fetched).isEqualTo(1);
             c.given(at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
             assertThat(all.readyForLogin()).isTrue();
 
@@ -237,5 +242,52 @@ class IssuerTokensTest {
                     .map(all::identify)
                     .hasOnlyElementsOfType(Tokens.Refused.class);
         }
+    }
+
+    @Test
+    void aVerifiedTokenIsCachedForThirtySecondsAndNotBeyondItsEnd() throws JOSEException {
+        var now = new AtomicLong(NOW);
+        List<Long> verifiedAt = new ArrayList<>();
+        tokens =
+                new IssuerTokens(
+                        config,
+                        now::get,
+                        (name, _, _, _) -> {
+                            verifiedAt.add(now.get() - NOW);
+                            return name;
+                        });
+        String token = signed(claims().expirationTime(new Date(NOW + 40_000)));
+
+        for (long millis : List.of(0L, 29_999L, 30_000L, 39_999L, 40_000L)) {
+            now.set(NOW + millis);
+            assertThat(tokens.identify(token)).isInstanceOf(Tokens.Known.class);
+        }
+
+        assertThat(verifiedAt).containsExactly(0L, 30_000L, 40_000L);
+    }
+
+    @Test
+    void addedClaimsSupplyTheGroupsThatATokenLacks() throws JOSEException {
+        String token = signed(claims().claim("groups", null));
+        assertThat(IssuerClaims.unchecked(config, token).orElseThrow().complete()).isFalse();
+        assertThat(refusal(token)).contains("has access: the issuer sent no claim groups");
+
+        String extended = IssuerTokens.extended(token, Map.of("groups", List.of("ops")));
+
+        assertThat(((Tokens.Known) tokens.identify(extended)).identity().role())
+                .isEqualTo(AccessRole.OPERATOR);
+    }
+
+    @Test
+    void anAccessTokenCountsAndALogoutTokenDoesNot() throws JOSEException {
+        assertThat(tokens.identify(typed("at+jwt"))).isInstanceOf(Tokens.Known.class);
+        assertThat(refusal(typed("logout+jwt"))).contains("UNKNOWN");
+    }
+
+    private String typed(String type) throws JOSEException {
+        var header = new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType(type));
+        var jwt = new SignedJWT(header.keyID(FIRST.getKeyID()).build(), claims().build());
+        jwt.sign(new RSASSASigner(FIRST));
+        return jwt.serialize();
     }
 }

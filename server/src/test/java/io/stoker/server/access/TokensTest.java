@@ -11,6 +11,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.SigningKey;
 import io.stoker.model.UserCommand;
 import io.stoker.model.key.TokenScope;
+import io.stoker.server.http.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -184,5 +185,28 @@ class TokensTest {
         assertThat(users.nameOf("cy", "issuer", "")).isEqualTo("cy");
         assertThatThrownBy(() -> users.nameOf(longest, "issuer", ""))
                 .isInstanceOf(NotAllowedException.class);
+    }
+
+    @Test
+    void theLastUseOfARevokedTokenIsForgotten() {
+        String revoked = holder(create("", TokenScope.API)).tokenId();
+        String kept = holder(create("", TokenScope.API)).tokenId();
+        c.given(at -> new Command.RevokeToken(at, revoked, ""));
+
+        holder(create("", TokenScope.API));
+
+        assertThat(tokens.usedAt(revoked)).isZero();
+        assertThat(tokens.usedAt(kept)).isPositive();
+    }
+
+    @Test
+    void aLoginAddsClaimsOnlyWhenAllControllersReadThem() {
+        try (var old = new TestCluster()) {
+            assertThat(new Tokens(old.controller(), Optional.empty()).takesAddedClaims()).isFalse();
+        }
+        assertThat(tokens.takesAddedClaims()).isTrue();
+        assertThat(tokens.ofLogin("a.b.c", Map.of("x", 1)).orElseThrow())
+                .endsWith("_a.b.c.eyJ4IjoxfQ");
+        assertThat(tokens.ofLogin("a.b.c", Map.of())).isEqualTo(tokens.ofLogin("a.b.c"));
     }
 }

@@ -3,27 +3,35 @@ package io.stoker.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.control.Outcome;
+import io.stoker.model.AccessRole;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.CronRule;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
 import io.stoker.model.User;
 import io.stoker.model.UserCommand;
+import io.stoker.model.feature.JobChanges;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
-import io.stoker.server.http.TestServer;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
-import io.stoker.testing.Slow;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,20 +42,15 @@ class UserGroupsTest {
 
     /// The state gets groups that are out of date: `root` is in its group, and `daemon` is not.
     @ParameterizedTest
-    @ValueSource(strings = {"schedule: '0 0 1 1 *'", "kind: Service"})
-    void ownersGainAndLoseMembershipWithoutARequest(String kind) throws InterruptedException {
-        try (TestServer server = new TestServer()) {
-            TestCluster cluster = server.cluster;
-            Views views = cluster.controller().views();
-            cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+    @ValueSource(booleans = {false, true})
+    void ownersGainAndLoseMembershipWithoutARequest(boolean service) throws InterruptedException {
+        try (var c = new SharedCluster()) {
+            TestCluster cluster = c.cluster;
+            Views views = c.all;
             for (String user : List.of("root", "daemon")) {
-                String file = "name: %s\nuser: %s\nrun: x\n%s".formatted(user, user, kind);
-                TestServer.Got got =
-                        server.post("/api/v1/jobs", file, "Content-Type", "application/yaml");
-                assertThat(got.status()).as(got.body()).isEqualTo(201);
+                c.given(at -> service ? service(at, user) : schedule(at, user));
             }
-            server.send(
-                    "PUT", "/api/v1/queues/default", "{\"admission\":{\"members\":[\"@root\"]}}");
+            c.given(at -> members(at, "@root"));
             cluster.ask(at -> new UserCommand.SetUserGroups(at, "root", false, List.of()));
             cluster.ask(at -> new UserCommand.SetUserGroups(at, "daemon", false, List.of("root")));
             assertThat(members(views)).containsExactly("daemon");
@@ -65,13 +68,10 @@ class UserGroupsTest {
     }
 
     @Test
-    @Slow
     void aFailedWriteRefusesTheCallerAndIsNotCached() {
-        try (TestServer server = new TestServer()) {
-            TestCluster cluster = server.cluster;
-            cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
-            server.send(
-                    "PUT", "/api/v1/queues/default", "{\"admission\":{\"members\":[\"@root\"]}}");
+        try (var c = new SharedCluster()) {
+            TestCluster cluster = c.cluster;
+            c.given(at -> members(at, "@root"));
             cluster.ask(at -> new UserCommand.SetUserGroups(at, "daemon", false, List.of("root")));
             UserGroups groups = new UserGroups(refusingOnce(cluster.controller()));
 
@@ -103,7 +103,7 @@ class UserGroupsTest {
 
     private static List<String> members(Views views) {
         return Stream.of("root", "daemon")
-                .filter(user -> views.admission("default").hasMember(user, views::user))
+                .filter(user -> views.admission("lab").hasMember(user, views::user))
                 .toList();
     }
 
@@ -131,17 +131,7 @@ class UserGroupsTest {
         try (var c = new SharedCluster()) {
             var groups = new UserGroups(c.cluster.controller());
             c.given(at -> members(at, "@root\n@daemon\ndaemon"));
-            c.given(at ->
-                    new Command.PutSchedule(
-                            at,
-                            new ScheduleSpec(
-                                    "nightly",
-                                    CronRule.utc("@daily"),
-                                    ScheduleSpec.Overlap.SKIP,
-                                    true,
-                                    SharedCluster.JOB.withUser("daemon")),
-                            at + 86_400_000,
-                            "daemon"));
+            c.given(at -> schedule(at, "daemon"));
             User before = c.all.user("daemon");
 
             groups.refreshFor(
@@ -153,6 +143,104 @@ class UserGroupsTest {
             groups.refreshFor(members(0, "@daemon"));
             assertThat(c.all.user("daemon")).isNotEqualTo(before);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeThatMayMoveAJobReadsTheGroupsOfItsUser(boolean amends) {
+        try (var c = new SharedCluster()) {
+            var groups = new UserGroups(c.cluster.controller());
+            long id = c.submit(SharedCluster.JOB.withUser("root"));
+            c.given(at -> members(at, "@root"));
+            Command.UpdateJob stay = update(id, Optional.empty());
+            groups.refreshFor(stay);
+            assertThat(c.all.queuesOf("root")).isEmpty();
+
+            groups.refreshFor(
+                    amends
+                            ? new Command.AmendJob(
+                                    stay, new TreeMap<>(Map.of(JobChanges.LABEL + "team", "x")))
+                            : update(id, Optional.of("default")));
+
+            assertThat(c.all.queuesOf("root")).containsExactly("lab");
+        }
+    }
+
+    @Test
+    void groupsAreCachedForTenSecondsOrUntilAQueueNamesAGroup() {
+        try (var c = new SharedCluster()) {
+            var groups = new UserGroups(c.cluster.controller());
+            c.given(at -> members(at, "@root"));
+            long began = System.nanoTime();
+            groups.refresh("root");
+            groups.refresh("daemon");
+            c.given(at -> new UserCommand.SetUserGroups(at, "root", false, List.of()));
+
+            groups.refresh("root");
+            if (System.nanoTime() - began < TimeUnit.SECONDS.toNanos(10)) {
+                assertThat(c.all.queuesOf("root")).isEmpty();
+            }
+
+            groups.refreshFor(members(0, "@root"));
+            groups.refresh("root");
+            assertThat(c.all.queuesOf("root")).containsExactly("lab");
+        }
+    }
+
+    @Test
+    void aNewGroupReadsTheGroupsOfAServicesUser() {
+        try (var c = new SharedCluster()) {
+            c.given(at -> service(at, "root"));
+            c.given(at -> members(at, "@root"));
+
+            new UserGroups(c.cluster.controller()).refreshFor(members(0, "@root"));
+
+            assertThat(c.all.queuesOf("root")).containsExactly("lab");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberByUnixGroupIsAdmittedAtTheFirstSubmission(boolean open) {
+        try (var c = new SharedCluster()) {
+            c.given(at -> members(at, "@daemon"));
+            var caller = new Caller();
+            var guarded = new GuardedController(c.cluster.controller(), caller);
+            var daemon = new Identity("daemon", AccessRole.SUBMITTER, List.of(), "id", 0, 0);
+            JobSpec job = SharedCluster.JOB.withUser("daemon");
+            LongFunction<Command> submit = at -> new Command.SubmitJob(at, job, Optional.empty());
+
+            Outcome outcome =
+                    caller.as(
+                            open ? Identity.ANYBODY : daemon, () -> guarded.dryRun(submit).join());
+
+            assertThat(outcome).isInstanceOf(Outcome.Done.class);
+        }
+    }
+
+    @Test
+    void aClusterOfAnOlderLevelStoresNoGroups() {
+        try (var old = new TestCluster()) {
+            assertThat(new UserGroups(old.controller()).store("bob", true, List.of("staff")))
+                    .isFalse();
+        }
+    }
+
+    private static Command schedule(long at, String user) {
+        JobSpec job = SharedCluster.JOB.withUser(user);
+        var spec =
+                new ScheduleSpec(
+                        user, CronRule.utc("@daily"), ScheduleSpec.Overlap.SKIP, true, job);
+        return new Command.PutSchedule(at, spec, at + 86_400_000, user);
+    }
+
+    private static Command service(long at, String user) {
+        JobSpec job = SharedCluster.JOB.toBuilder().name(user).user(user).build();
+        return new ServiceCommand.PutService(at, ServiceSpec.of(job), user, Optional.empty());
+    }
+
+    private static Command.UpdateJob update(long jobId, Optional<String> queue) {
+        return new Command.UpdateJob(0, jobId, OptionalLong.empty(), OptionalInt.of(1), queue, "");
     }
 
     private static Command members(long at, String lines) {
