@@ -15,6 +15,7 @@ FILE = Path("tests/system/budget/counts.txt")
 HEADER = "# The cost budget: docs/develop/cost-budget.md. `tests/system/budget.sh record` rewrites this file.\n"
 # By a count's name, else by its unit. A live controller allocates more for an operation that takes longer.
 TOLERANCES = {
+    "command.run.classes": 0.05,  # They depend on the states in which it finds its job.
     "controller.heartbeat.bytes": 0.15,
     "controller.scrape.bytes": 0.05,
     "controller.submission.bytes": 0.20,
