@@ -1,6 +1,7 @@
 #!/bin/bash
 # PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, and worker replacement; on CPUs with virtual GPUs.
 # usage: tests/system/pytorch.sh [CHECK...]     all checks without a name
+# The benchmarks failover_times and failover_rescue_times run only by name.
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 # piece: protocol 180s shared failover_protocol
@@ -10,11 +11,10 @@
 # piece: trackers 120s shared failover_trackers
 # piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
 # piece: rescue 240s alone failover_rescue
-# piece: rescue-times 300s alone failover_rescue_times
-# piece: times 260s alone failover_times
+# piece: rescue-frameworks 150s shared failover_rescue_frameworks
+# piece: replacement 300s shared failover_replacement
 # piece: cases 180s alone failover_cases
 # piece: faults 340s alone failover_faults
-# covers: python */control/replace/* */agent/launch/* */agent/checkpoints/* */agent/process/*
 # needs: jq jq
 # needs: g++ g++
 set -euo pipefail
@@ -157,13 +157,17 @@ submitit_map_array() {
 
 # These checks start a cluster of their own, with three agents.
 failover() {
-  env -u STOKER_SERVER -u STOKER_LEASE STOKER_LAUNCHER="$stoker" PYTHONPATH="$programs/../../../python" \
-    python -u "$programs/${program:-failover.py}" "$@" || fail "worker replacement"
+  env -u STOKER_SERVER -u STOKER_LEASE ${lease:+"STOKER_LEASE=$lease"} STOKER_LAUNCHER="$stoker" \
+    PYTHONPATH="$programs/../../../python" python -u "$programs/${program:-failover.py}" "$@" ||
+    fail "worker replacement"
 }
 rescue() { program=rescue.py failover "$@"; }
 failover_rescue() { rescue faults preemption spares straggler groups; }
 failover_rescue_times() { rescue times; }
-failover_times() { failover times warm_spare overhead sharded regrouping; }
+failover_times() { BENCHMARK=yes failover scopes warm_spare overhead sharded regrouping; }
+# Another piece may take the CPU from these agents for longer than the default lease, which would restart a gang.
+failover_rescue_frameworks() { lease=30s rescue times; }
+failover_replacement() { lease=30s failover scopes warm_spare overhead sharded; }
 failover_cases() { failover example frozen_rank drain several_ranks_scale_and_restart plain_ddp torchrun; }
 failover_faults() { failover thirty_faults; }
 unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discover -s "$programs/../../../python/tests" -p "$@"; }
@@ -174,8 +178,8 @@ failover_trackers() { PATH=$trackers/bin:$PATH unit_tests test_resume.py -k trac
 failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 
 (($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume \
-  failover_protocol failover_warm failover_rescue failover_rescue_times \
-  failover_times failover_cases failover_faults lightning_default_launcher \
+  failover_protocol failover_warm failover_rescue failover_rescue_frameworks \
+  failover_replacement failover_cases failover_faults lightning_default_launcher \
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 for check; do
   echo "-- $check (at $SECONDS s)"

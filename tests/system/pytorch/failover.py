@@ -1,11 +1,13 @@
 """Worker replacement with PyTorch. Times are printed, never asserted.
 
-tests/system/pytorch.sh runs it in an empty folder.
+tests/system/pytorch.sh runs it in an empty folder. With BENCHMARK=yes, checks repeat their faults and steps
+often enough to measure them.
 
 usage: failover.py CHECK...
 """
 
 import contextlib
+import os
 import re
 import statistics
 import subprocess
@@ -21,6 +23,7 @@ from cluster import PROGRAMS, Cluster, Run, Step, send, until
 TRAIN = PROGRAMS / "train.py"
 ENDLESS = ("python", TRAIN, "stoker", 10**9)
 ELASTIC = {"min": 2, "max": 4}
+BENCHMARK = os.environ.get("BENCHMARK") == "yes"
 cluster = Cluster()
 
 
@@ -60,12 +63,14 @@ def same_losses(run: Run) -> None:
     assert difference < 1e-6  # training.loss is a float32.
 
 
-def times() -> None:
+def scopes() -> None:
     for name, kills, freezes, keys in (
         ("scope worker, elastic", 4, 2, {"elastic": ELASTIC}),
         ("scope worker, fixed size", 2, 0, {}),
         ("scope gang", 2, 1, {"retries": {"lostAfter": "0s"}}),
     ):
+        if not BENCHMARK:
+            kills, freezes = 1, min(freezes, 1)
         with cluster.run(*ENDLESS, **keys) as run:
             pauses = []
             for fault in range(kills + freezes):
@@ -85,19 +90,20 @@ def times() -> None:
 
 
 def warm_spare() -> None:
+    faults = 3 if BENCHMARK else 2  # The second fault needs a new spare.
     with cluster.run("python", "-m", "stoker.warm", *ENDLESS[1:], topology={"spares": 1}) as run:
         pauses = []
-        for fault in range(3):
+        for fault in range(faults):
             ranks = run.ranks()
             run.advance(150)  # The next spare does its imports meanwhile.
             send(SIGKILL, ranks[fault].pid)
             pauses.append(pause(run))
-        assert run.attempt() == 1 and sum("of a warm spare" in line for line in run.job.logs()) == 3
+        assert run.attempt() == 1 and sum("of a warm spare" in line for line in run.job.logs()) == faults
     report("scope worker, fixed size, warm spare, killed rank", pauses)
 
 
 def overhead() -> None:
-    for width, steps in ((128, 40), (1024, 4)):
+    for width, steps in ((128, 40), (1024, 4)) if BENCHMARK else ((128, 4), (1024, 1)):
         with cluster.run("python", PROGRAMS / "overhead.py", width, steps, workers=2) as run:
             run.job.wait(180, check=True)
             print(next(line for line in run.job.logs() if "parameters" in line))
