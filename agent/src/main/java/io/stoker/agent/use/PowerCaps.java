@@ -5,10 +5,8 @@ import io.stoker.agent.gpu.GpuReading;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.machine.PowerConfig;
 import io.stoker.model.GpuSpec;
-import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.health.Finding;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,13 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps the power limits of whole GPUs at what their workers state, and lower under heat or a high
 /// carbon intensity. A GPU's earlier limit is on disk before it changes, so that the next agent
-/// restores it after a crash. One thread at a time.
+/// restores it after a crash. A limit from outside replaces the earlier one. One thread at a time.
 public final class PowerCaps {
     /// Far lower limits cost more energy than they save.
     private static final double LOWERED_RATIO = 0.7;
@@ -34,12 +30,9 @@ public final class PowerCaps {
 
     private final Gpus gpus;
     private final PowerConfig config;
-    private final Path file;
     private final BiPredicate<WorkerKey, String> log;
 
-    /// Milliwatts by UUID.
-    private final Map<String, Long> earlier = new TreeMap<>();
-
+    private final EarlierLimits earlier;
     private final Map<Integer, Long> hotAt = new HashMap<>();
     private final Set<WorkerKey> told = new HashSet<>();
     private final Set<WorkerKey> toldLowered = new HashSet<>();
@@ -52,15 +45,7 @@ public final class PowerCaps {
         this.gpus = gpus;
         this.config = config;
         this.log = log;
-        this.file = directory.resolve("power-limits");
-        for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-            if (!line.matches("\\S+ \\d{1,12}")) {
-                throw new IOException(
-                        "%s: expected a GPU's UUID and milliwatts, found %s; set the GPUs' power limits by hand, and delete the file"
-                                .formatted(file, line));
-            }
-            earlier.put(line.split(" ")[0], Long.valueOf(line.split(" ")[1]));
-        }
+        this.earlier = new EarlierLimits(directory.resolve("power-limits"));
     }
 
     public List<Finding> findings() {
@@ -126,7 +111,7 @@ public final class PowerCaps {
 
     /// {@return whether an earlier agent may have lowered the limit for a reason that still holds}
     private boolean awaitsCarbon(GpuSpec gpu, double carbon) {
-        return config.carbon() > 0 && Double.isNaN(carbon) && earlier.containsKey(gpu.uuid());
+        return config.carbon() > 0 && Double.isNaN(carbon) && earlier.has(gpu.uuid());
     }
 
     private void unenforced(WorkerKey key, int watts, GpuReading reading, String why) {
@@ -166,49 +151,43 @@ public final class PowerCaps {
 
     /// {@return why the GPU does not have the limit} It never exceeds the operator's own.
     private Optional<String> limit(int gpu, String uuid, int watts, boolean lowered) {
-        if (watts == 0 && !lowered && !earlier.containsKey(uuid)) {
+        if (watts == 0 && !lowered && !earlier.has(uuid)) {
             return Optional.empty();
         }
         Gpus.PowerLimit present = gpus.powerLimit(gpu).orElse(null);
         if (present == null) {
             return Optional.of("the driver reports no limit");
         }
-        long original = earlier.getOrDefault(uuid, present.milliwatts());
+        long original = earlier.operatorsLimit(uuid, present.milliwatts());
         long stated = watts == 0 ? original : watts * 1_000L;
         long ceiling = lowered ? Math.round(LOWERED_RATIO * original) : original;
         long wanted =
                 Math.min(original, Math.max(present.minMilliwatts(), Math.min(stated, ceiling)));
         try {
-            if (wanted != original) {
-                remember(uuid, original);
-            }
-            Optional<String> refusal =
-                    wanted == present.milliwatts()
-                            ? Optional.empty()
-                            : gpus.setPowerLimit(gpu, wanted);
-            if (refusal.isEmpty() && wanted == original) {
-                remember(uuid, null);
-            }
-            return refusal.or(() ->
-                    Optional.of("the driver's minimum is %d W".formatted(wanted / 1_000))
-                            .filter(_ -> wanted > stated));
+            return set(gpu, uuid, original, present.milliwatts(), wanted)
+                    .or(() ->
+                            Optional.of("the driver's minimum is %d W".formatted(wanted / 1_000))
+                                    .filter(_ -> wanted > stated));
         } catch (IOException full) {
-            return Optional.of("%s cannot be written: %s".formatted(file, full.getMessage()));
+            return Optional.of(full.getMessage());
         }
     }
 
-    private void remember(String uuid, @Nullable Long milliwatts) throws IOException {
-        var next = new TreeMap<>(earlier);
-        next.compute(uuid, (_, _) -> milliwatts);
-        if (!next.equals(earlier)) {
-            AtomicFile.secret(file)
-                    .writeDurably(to ->
-                            Files.write(
-                                    to,
-                                    next.entrySet().stream()
-                                            .map(one -> one.getKey() + " " + one.getValue())
-                                            .toList()));
-            earlier.compute(uuid, (_, _) -> milliwatts);
+    /// {@return why the driver refuses}
+    private Optional<String> set(int gpu, String uuid, long original, long present, long wanted)
+            throws IOException {
+        if (wanted != original) {
+            earlier.remember(uuid, original, present, wanted);
         }
+        Optional<String> refusal =
+                wanted == present ? Optional.empty() : gpus.setPowerLimit(gpu, wanted);
+        if (refusal.isEmpty() && wanted == original) {
+            earlier.forget(uuid);
+        } else if (refusal.isEmpty() && wanted != present) {
+            // A driver may round the limit.
+            long taken = gpus.powerLimit(gpu).map(Gpus.PowerLimit::milliwatts).orElse(wanted);
+            earlier.remember(uuid, original, taken, wanted);
+        }
+        return refusal;
     }
 }

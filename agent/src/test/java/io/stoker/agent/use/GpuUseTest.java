@@ -10,6 +10,7 @@ import io.stoker.agent.machine.PowerConfig;
 import io.stoker.model.Allocation;
 import io.stoker.model.measure.MeasuredUse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,6 +128,56 @@ class GpuUseTest {
             assertThat(watts(gpus)).isEqualTo(250);
             caps(gpus, new PowerConfig(false, 0, 0)).apply(0, meters(), List.of(), 0);
             assertThat(watts(gpus)).isEqualTo(600);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "700, 300, 300, false",
+        "700, 300, 300, true",
+        "700, 600, 500, false",
+        "700, 600, 500, true",
+        "550, 700, 500, false",
+        "550, 700, 500, true"
+    })
+    void aLimitFromOutsideReplacesTheRememberedOne(
+            int before, int outside, int during, boolean restarts) throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            var config = new PowerConfig(true, 0, 0);
+            GpuMeters meters = started(1_000, 0, 500);
+            gpus.setPowerLimit(0, before * 1_000L);
+            PowerCaps caps = caps(gpus, config);
+            caps.apply(0, meters, List.of(), 0);
+            assertThat(watts(gpus)).isEqualTo(500);
+
+            gpus.setPowerLimit(0, outside * 1_000L);
+            caps = restarts ? caps(gpus, config) : caps;
+            caps.apply(0, meters, List.of(), 0);
+            assertThat(watts(gpus)).isEqualTo(during);
+            (restarts ? caps(gpus, config) : caps).apply(0, meters(), List.of(), 0);
+            assertThat(watts(gpus)).isEqualTo(outside);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'ID 700000', 500, 700",
+        "'ID 700000;ID/asked 500000;ID/left 600000', 500, 700",
+        "'ID 700000;ID/asked 500000;ID/left 600000', 600, 700",
+        "'ID 700000;ID/asked 500000;ID/left 500000', 300, 300"
+    })
+    void aNewAgentRestoresOnlyOverALimitOfTheEarlierAgent(String file, int found, int afterwards)
+            throws Exception {
+        try (Gpus gpus = new StandIn(directory).open()) {
+            Files.writeString(
+                    directory.resolve("power-limits"),
+                    file.replace(';', '\n').replace("ID", gpus.specs().getFirst().uuid()));
+            gpus.setPowerLimit(0, found * 1_000L);
+
+            caps(gpus, PowerConfig.OFF).apply(0, meters(), List.of(), 0);
+
+            assertThat(watts(gpus)).isEqualTo(afterwards);
+            assertThat(directory.resolve("power-limits")).isEmptyFile();
         }
     }
 
