@@ -38,9 +38,11 @@ export const mayChange = (spec) => maySubmit() && mayReadLog(spec);
 /** @param {{user: string, queue: string}} spec */
 export const mayReadFiles = (spec) => mayChange(spec) && (mayAdminister() || spec.user === who()?.user);
 
+const AUTOMATIC_HOLD = /^(idle rule$|overrun rule$|rule for |exit code )/;
+
 /** @param {{spec: {user: string, queue: string}, status: {heldBy: string | null}}} job */
 export const mayRelease = ({ spec, status }) =>
-  mayChange(spec) && (atLeast('operator') || status.heldBy === who()?.user);
+  mayChange(spec) && (atLeast('operator') || status.heldBy === who()?.user || AUTOMATIC_HOLD.test(status.heldBy ?? ''));
 
 /** @param {{user: string, role: string, queues: string[]}} token */
 export const mayRevoke = ({ user, role, queues }) =>

@@ -303,7 +303,7 @@ class GreedyJobsTest extends RulesCluster {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,stoker,5", "60000,'',8"})
+    @CsvSource({"0,overrun rule,5", "60000,'',8"})
     void aJobThatStartsOverInEachWindowIsHeld(long savesEvery, String heldBy, int attempts) {
         queue(
                 new QueueSpec("q", false)

@@ -137,7 +137,7 @@ class IdleGpusTest extends RulesCluster {
         minutes(20);
         assertThat(t.job(first).heldBy())
                 .as("stopped twice without a checkpoint")
-                .isEqualTo("stoker");
+                .isEqualTo("idle rule");
     }
 
     @Test

@@ -68,6 +68,23 @@ class ReasonCodesTest {
     }
 
     @Test
+    void anOperatorsDrainOutlastsACordon() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        Command cordon =
+                new Command.DrainNode(t.now, node, "kubernetes", "cordon", DrainSource.KUBERNETES);
+        Command uncordon = new Command.UndrainNode(t.now, node, DrainSource.KUBERNETES_ACTOR);
+        t.ask(cordon);
+        t.ask(uncordon);
+        assertThat(restoredNode().drained()).isFalse();
+
+        t.ask(cordon);
+        t.ask(new Command.DrainNode(t.now, node, "ada", "fan", DrainSource.OPERATOR));
+        t.ask(uncordon);
+
+        assertThat(restoredNode().drained()).isTrue();
+    }
+
+    @Test
     void aUserCannotCancelInTheNameOfKubernetes() {
         t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.RELEASE_0_3));
         long first = t.submit(JobSpec.named("a"));

@@ -111,8 +111,12 @@ final class NodeStep {
                 .isEmpty()) {
             return Optional.of(foreign);
         }
+        String by =
+                state.has(ClusterFeature.KUBERNETES_DRAINS)
+                        ? DrainSource.KUBERNETES_ACTOR
+                        : Cache.ACTOR;
         return real.closed().isEmpty() && node.drainSource().equals(DrainSource.KUBERNETES)
-                ? Optional.of(at -> new Command.UndrainNode(at, id, Cache.ACTOR))
+                ? Optional.of(at -> new Command.UndrainNode(at, id, by))
                 : Optional.empty();
     }
 

@@ -155,7 +155,12 @@ public enum ClusterFeature {
     SILENT_PEER_FAILURES(16),
     STALL_POLICIES(16, "the policies lostAfter and privateShm"),
     STUCK_WORKERS(16),
-    WORKER_GROWTH(16);
+    WORKER_GROWTH(16),
+
+    // Release 0.5.0
+    AUTOMATIC_HOLDS(17),
+    KUBERNETES_DRAINS(17),
+    RESERVED_NAMES(17);
 
     /// The level of each release, from which a cluster may be upgraded.
     public static final List<Integer> RELEASED_LEVELS = List.of(2, 7, 14, 15, 16);

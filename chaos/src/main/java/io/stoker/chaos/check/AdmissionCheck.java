@@ -1,5 +1,10 @@
 package io.stoker.chaos.check;
 
+import io.stoker.model.JobKind;
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.feature.IdleRule;
+import io.stoker.model.feature.OperatorSetting;
+import java.util.stream.Stream;
 import io.stoker.chaos.Violation;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -45,9 +50,22 @@ final class AdmissionCheck implements Check {
                     "time",
                     job);
         }
+        if (event instanceof Event.JobSubmitted submitted) {
+            requireNoForgedLabel(submitted.spec(), job);
+        }
         if (enters) {
             requireAdmitted(job, rules, state);
         }
+    }
+
+    /// No script submits a job of the kind `service`, so only replicas have that kind.
+    private static void requireNoForgedLabel(JobSpec spec, Job job) {
+        require(
+                spec.kind() == JobKind.SERVICE
+                        || Stream.of(ReplicaTemplate.SERVICE, IdleRule.LABEL, OperatorSetting.LABEL)
+                                .noneMatch(spec.labels()::containsKey),
+                "reserved label",
+                job);
     }
 
     private void requireAdmitted(Job job, QueueAdmission rules, ClusterState state) {

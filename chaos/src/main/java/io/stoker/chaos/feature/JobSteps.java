@@ -2,6 +2,8 @@ package io.stoker.chaos.feature;
 
 import static io.stoker.chaos.feature.Client.BY;
 
+import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.ReservedNames;
 import io.stoker.chaos.Violation;
 import io.stoker.chaos.check.Check;
 import io.stoker.chaos.oracle.Capacity;
@@ -160,10 +162,17 @@ final class JobSteps {
                     SCHEDULE_SECONDS,
                     at -> new Command.PutSchedule(at, schedule, schedule.cron().nextAfter(at), BY),
                     at -> new Command.DeleteSchedule(at, schedule.name(), BY));
-        } else if (client.send(at -> new Command.SubmitJob(at, file.spec(), Optional.empty()))
+        } else if (client.send(at -> new Command.SubmitJob(at, admitted(file), Optional.empty()))
                 instanceof Outcome.Done done) {
             ids.put(step.word(1), done.subject());
         }
+    }
+
+    /// As the HTTP API admits it. A schedule is stored as written, as by an earlier release.
+    private static JobSpec admitted(JobFile.Accepted file) {
+        return JobFeature.standsForPods(file.spec())
+                ? file.spec()
+                : ReservedNames.ofJob(file.spec(), _ -> {});
     }
 
     /// Ends more large jobs than the state may keep.
@@ -189,7 +198,7 @@ final class JobSteps {
     }
 
     private void workflow(Step step) {
-        JobSpec job = file(step).spec();
+        JobSpec job = admitted(file(step));
         var second =
                 new Workflow.Step(
                         job.toBuilder().name("second").build(),

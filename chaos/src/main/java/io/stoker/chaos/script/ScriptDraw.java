@@ -1,5 +1,7 @@
 package io.stoker.chaos.script;
 
+import io.stoker.model.feature.ReservedNames;
+import java.util.stream.Collectors;
 import io.stoker.model.FaultKind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -433,6 +435,23 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 11) {
             steps.addAll(new UseDraw(draw).steps());
         }
+        if (seed % 17 == 2 || seed % 17 == 5) {
+            reservedLabels();
+        }
+    }
+
+    private void reservedLabels() {
+        String job =
+                ReservedNames.all().entrySet().stream()
+                        .filter(one -> one.getValue() == ReservedNames.Setter.STOKER)
+                        .map(one -> one.getKey() + ": chat")
+                        .filter(label -> label.startsWith("stoker"))
+                        .collect(
+                                Collectors.joining(", ", JobDraw.small(draw) + "; labels: {", "}"));
+        for (String step : List.of("submit labelled ", "workflow labelled ")) {
+            steps.add(new Step(1 + draw.below(SPAN_SECONDS), step + job));
+        }
+        add(Feature.SCHEDULES, 1, "schedule labelled " + job + "; schedule: \"*/4 * * * *\"");
     }
 
     private void probation() {

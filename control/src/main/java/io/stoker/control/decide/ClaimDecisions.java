@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.kubernetes.PodSizes;
 import io.stoker.control.node.NodeSum;
 import io.stoker.control.state.Attempt;
@@ -253,7 +254,10 @@ public final class ClaimDecisions {
         if (eviction.why() == Eviction.Why.IDLE
                 && !endsWhenStopped(state, job)
                 && startsOverAgain(job)) {
-            events.add(new Event.JobHeld(job.id(), "stoker"));
+            events.add(
+                    new Event.JobHeld(
+                            job.id(),
+                            AutomaticHold.holder(AutomaticHold.IDLE, state.featureLevel())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.node.StartRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
@@ -158,7 +159,7 @@ final class FailureDecisions {
                             job.id(), JobState.FAILED, exit.cause(), exit.code(), message, events);
             case HOLD -> {
                 events.add(new Event.JobRequeued(job.id(), exit.cause(), 0, 0, avoided));
-                events.add(new Event.JobHeld(job.id(), "rule for " + word(exit)));
+                events.add(new Event.JobHeld(job.id(), AutomaticHold.FAILURE_RULE + word(exit)));
             }
             case RETRY, AVOID_NODE -> again(state, at, job, exit, message, nodeId, avoided, events);
         }

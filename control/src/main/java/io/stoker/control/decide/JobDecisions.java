@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.node.StartRefusals;
@@ -161,11 +162,13 @@ final class JobDecisions {
                 Decision.done(List.of(new Event.JobHeld(job.id(), c.by())), job.id()));
     }
 
-    /// An operator's hold replaces the owner's, which the owner could release.
+    /// An operator's hold replaces one that the owner could release.
     static boolean takesHold(ClusterState state, Job job, String by) {
+        int level = state.featureLevel();
         return job.heldBy().isEmpty()
-                || job.heldBy().equals(job.spec().user())
-                        && OperatorSetting.isOperator(by, job.spec().user(), state.featureLevel());
+                || AutomaticHold.ownerMayRelease(job.heldBy(), job.spec().user(), level)
+                        && OperatorSetting.isOperator(by, job.spec().user(), level)
+                        && !AutomaticHold.is(by, level);
     }
 
     static Decision release(ClusterState state, Command.ReleaseJob c) {

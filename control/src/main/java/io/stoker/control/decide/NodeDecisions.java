@@ -307,7 +307,7 @@ final class NodeDecisions {
                         && PoolDecisions.drainedByPool(state, node)
                         && !automatic
                         && !PoolDecisions.isPool(state, c.by());
-        if (node.outOfService() && !takesOver) {
+        if (node.outOfService() && !takesOver && !replacesCordon(state, node, c)) {
             return Decision.nothing("node %s is drained already".formatted(node.spec().name()));
         }
         if (automatic
@@ -327,6 +327,13 @@ final class NodeDecisions {
                 NodeTestDecisions.drained(
                         state, node, new Event.NodeDrained(node.id(), c.by(), reason, source)),
                 node.id());
+    }
+
+    /// An operator's drain has to outlast the cordon.
+    private static boolean replacesCordon(ClusterState state, Node node, Command.DrainNode c) {
+        return state.has(ClusterFeature.KUBERNETES_DRAINS)
+                && node.drainSource().equals(DrainSource.KUBERNETES)
+                && c.source().equals(DrainSource.OPERATOR);
     }
 
     /// An agent reports a failed hook or a line of the kernel log only once.
@@ -349,6 +356,11 @@ final class NodeDecisions {
         Node node = state.knownNode(c.nodeId());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
+        }
+        if (c.by().equals(DrainSource.KUBERNETES_ACTOR)
+                && !node.drainSource().equals(DrainSource.KUBERNETES)) {
+            return Decision.nothing(
+                    "node %s is not drained by Kubernetes".formatted(node.spec().name()));
         }
         Decision returned = withRefusedJobs(state, c, returnNode(state, node, c));
         if (!(state.deferredDrains().get(node.id()) instanceof DeferredDrain deferred)

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.Job;
 import io.stoker.model.Cause;
@@ -55,7 +56,7 @@ final class OwnWish {
         long until = pauseMillis == 0 ? 0 : at + pauseMillis;
         events.add(new Event.JobRequeued(job.id(), Cause.REQUEUED, job.retries(), until, -1));
         if (job.spec().retries().exitCodes().hold().contains(code)) {
-            events.add(new Event.JobHeld(job.id(), "exit code " + code));
+            events.add(new Event.JobHeld(job.id(), AutomaticHold.EXIT_CODE + code));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.feature.ReservedNames;
+import io.stoker.model.ClusterFeature;
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
@@ -90,7 +92,11 @@ public final class ScheduleDecisions {
 
     private static Decision submit(
             ClusterState state, Command.RunSchedule c, ScheduleImage schedule, long nextAt) {
-        var wish = new Command.SubmitJob(c.at(), schedule.spec().job(), Optional.empty());
+        JobSpec job =
+                state.has(ClusterFeature.RESERVED_NAMES)
+                        ? ReservedNames.ofScheduledRun(schedule.spec().job())
+                        : schedule.spec().job();
+        var wish = new Command.SubmitJob(c.at(), job, Optional.empty());
         Decision made = JobDecisions.submit(state, wish);
         if (made.events().isEmpty()) {
             String why = made.rejection().map(Rejection::message).orElse("no job was made");

@@ -1,5 +1,6 @@
 package io.stoker.control.watch;
 
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
@@ -235,7 +236,8 @@ public final class OverrunLoop implements Loop {
                     "; it is held because %d attempts saved no checkpoint, so give it a time.limit"
                             .formatted(MAX_UNSAVED_ATTEMPTS);
             actions.propose(new Command.RequeueJob(now, job.id(), "stoker", reason + held));
-            actions.propose(new Command.HoldJob(now, job.id(), "stoker"));
+            String by = AutomaticHold.holder(AutomaticHold.OVERRUN, state.featureLevel());
+            actions.propose(new Command.HoldJob(now, job.id(), by));
         } else {
             actions.propose(new Command.RequeueJob(now, gang.jobId(), "stoker", reason));
         }

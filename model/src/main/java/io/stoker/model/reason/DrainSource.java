@@ -18,6 +18,9 @@ public record DrainSource(Kind kind, String pool) {
     public static final DrainSource FAILING_JOBS = new DrainSource(Kind.FAILING_JOBS, "");
     public static final DrainSource KUBERNETES = new DrainSource(Kind.KUBERNETES, "");
 
+    /// Who ends a [Kind#KUBERNETES] drain. The space tells it from a user.
+    public static final String KUBERNETES_ACTOR = "Kubernetes node";
+
     public enum Kind {
         OPERATOR,
         /// The site's health check or missing hardware; ends when the agent reports no problem.

@@ -1,5 +1,6 @@
 package io.stoker.server.access;
 
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
@@ -24,7 +25,7 @@ record OperatorDecisions(Views views) {
     /// @throws NotAllowedException when only an operator may give this command
     void requireKept(Command command) {
         switch (command) {
-            case Command.ReleaseJob c -> withTasks(c.jobId()).forEach(OperatorDecisions::release);
+            case Command.ReleaseJob c -> withTasks(c.jobId()).forEach(this::release);
             case Command.SetPriority c -> priority(c.jobId(), c.priority());
             case Command.UpdateJob c -> {
                 c.priority().ifPresent(priority -> priority(c.jobId(), priority));
@@ -95,8 +96,12 @@ record OperatorDecisions(Views views) {
                 .toList();
     }
 
-    private static void release(JobImage job) {
-        if (!job.heldBy().isEmpty() && !job.heldBy().equals(job.spec().user())) {
+    private void release(JobImage job) {
+        // An operator's hold of an array does not reach a task that runs at that time.
+        if (AutomaticHold.is(job.heldBy(), views.featureLevel())) {
+            job.spec().task().flatMap(task -> views.job(task.arrayId())).ifPresent(this::release);
+        }
+        if (!AutomaticHold.ownerMayRelease(job.heldBy(), job.spec().user(), views.featureLevel())) {
             throw new NotAllowedException(
                     "job %d is held by %s; only operators release it"
                             .formatted(job.id(), job.heldBy()));

@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
@@ -47,6 +48,7 @@ public final class AdmittedCommand {
 
     private final Controller controller;
     private final LongFunction<Command> commandAt;
+    private final boolean service;
     private final boolean refusesWebhooks;
     private final List<JobSpec> jobs = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
@@ -59,8 +61,9 @@ public final class AdmittedCommand {
         this.controller = controller;
         this.commandAt = commandAt;
         Command command = commandAt.apply(controller.now());
+        this.service = command instanceof ServiceCommand;
         // These two were always accepted with any webhook, which delivery checks again.
-        this.refusesWebhooks = !sbatch && !(command instanceof ServiceCommand);
+        this.refusesWebhooks = !sbatch && !service;
         for (JobSpec written : CarriedJobs.of(command)) {
             JobSpec job = written;
             for (Check check : CHECKS) {
@@ -174,8 +177,12 @@ public final class AdmittedCommand {
                             ProblemCode.INVALID_FIELD,
                             "executor: pods is reserved for jobs that stand for Kubernetes pods; create the pods in Kubernetes instead"));
         }
-        warnings.addAll(JobFeature.malformed(job));
-        return job;
+        JobSpec allowed =
+                service
+                        ? ReservedNames.ofTemplate(job, warnings::add)
+                        : ReservedNames.ofJob(job, warnings::add);
+        warnings.addAll(JobFeature.malformed(allowed));
+        return allowed;
     }
 
     /// Only a warning: a node may have the secret as a file, and the user may still set it.
@@ -220,7 +227,7 @@ public final class AdmittedCommand {
     }
 
     private JobSpec queues(JobSpec job) {
-        return new QueueChoice(controller.views(), warnings::add).bind(job);
+        return new QueueChoice(controller.views(), warnings::add).submitted(job);
     }
 
     private JobSpec oldDependencies(JobSpec job) {

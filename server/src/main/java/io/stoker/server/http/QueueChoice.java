@@ -25,6 +25,54 @@ import java.util.stream.Stream;
 public record QueueChoice(Views views, Consumer<String> warn) {
     public static final String ACCOUNT = "account";
     public static final String QOS = "qos";
+    private static final List<String> QUEUE_LABELS = List.of(JobQueues.PARTITION, JobQueues.QOS);
+
+    /// {@return the same as [#bind] for a job whose submitter may have written its labels} A label
+    /// stays where a key could have set it. Otherwise it counts as the key `queue`.
+    ///
+    /// @throws ProblemException when a label names no queue that the caller may use
+    public JobSpec submitted(JobSpec written) {
+        JobSpec job = written;
+        for (String label : QUEUE_LABELS) {
+            if (written.labels().get(label) instanceof String queue) {
+                job = withLabelChecked(job, label, queue);
+            }
+        }
+        return bind(job);
+    }
+
+    private JobSpec withLabelChecked(JobSpec job, String label, String queue) {
+        boolean partition = label.equals(JobQueues.PARTITION);
+        boolean script = job.environment().containsKey(OptionVariables.SUBMIT_DIR);
+        boolean fits =
+                partition
+                        ? !views.isQos(queue)
+                                && (isShared(queue) || script && account(job).isPresent())
+                        : views.isQos(queue);
+        boolean usable = find(queue).isPresent();
+        if (fits && usable) {
+            return job;
+        }
+        var labels = new TreeMap<>(job.labels());
+        labels.remove(label);
+        JobSpec plain = job.withLabels(labels);
+        if (queue.equals(job.queue())
+                || partition && script && queue.equals(views.defaultPartition())) {
+            return plain;
+        }
+        if (!usable) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_FIELD,
+                            "labels: %s: expected a queue that you may use, found %s; leave the label out, and name the queue with `queue`"
+                                    .formatted(label, queue)));
+        }
+        warn.accept(
+                "labels: %s: %s is no shared %s, so this counts as `queue: %2$s`"
+                        .formatted(label, queue, partition ? "partition" : "QOS"));
+        JobSpec moved = plain.withQueue(queue);
+        return moved.withPriority(priority(job, moved));
+    }
 
     /// {@return the job in the queue that is charged for it} Choosing again changes nothing.
     ///
@@ -103,7 +151,7 @@ public record QueueChoice(Views views, Consumer<String> warn) {
                 bind(
                         changed.withLabels(labels)
                                 .withQueue(update.queue().orElse(JobQueues.partition(job))));
-        for (String label : List.of(JobQueues.PARTITION, JobQueues.QOS)) {
+        for (String label : QUEUE_LABELS) {
             if (!Objects.equals(job.labels().get(label), bound.labels().get(label))) {
                 all.put(JobChanges.LABEL + label, bound.labels().getOrDefault(label, ""));
             }

@@ -2,6 +2,9 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import io.stoker.model.Realm;
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
@@ -62,6 +65,32 @@ class OperatorDecisionsTest {
         post(ada, "jobs/1/priority", "{'priority':100}");
 
         assertThat(post(ada, "jobs/1/priority", "{'priority':900}")).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"idle rule", "overrun rule", "rule for hang", "exit code 76"})
+    void anOwnerReleasesAnAutomaticHoldUntilAnOperatorHoldsTheJob(String rule) {
+        String namesake = door.let("stoker", AccessRole.OPERATOR);
+        post(ada, "jobs", "{'run':'x'}");
+        door.server.cluster.ask(at -> new Command.HoldJob(at, 1, rule));
+        assertThat(post(ada, "jobs/1/release", "{}")).isEqualTo(200);
+
+        door.server.cluster.ask(at -> new Command.HoldJob(at, 1, rule));
+        assertThat(post(namesake, "jobs/1/hold", "{}")).isEqualTo(200);
+        door.server.cluster.ask(at -> new Command.HoldJob(at, 1, rule));
+        assertThat(post(ada, "jobs/1/release", "{}")).isEqualTo(403);
+    }
+
+    @Test
+    void anOperatorsHoldOfAnArrayBindsATaskThatStokerHeldLater() {
+        door.server.cluster.join("n1", Realm.REAL, 1);
+        post(ada, "jobs", "{'run':'x','gpus':1,'array':'1-2'}");
+        door.server.cluster.untilRunning(2);
+        post(operator, "jobs/1/hold", "{}");
+        door.server.cluster.ask(at -> new Command.RequeueJob(at, 2, "stoker", ""));
+        door.server.cluster.ask(at -> new Command.HoldJob(at, 2, AutomaticHold.OVERRUN));
+
+        assertThat(post(ada, "jobs/2/release", "{}")).isEqualTo(403);
     }
 
     @Test
