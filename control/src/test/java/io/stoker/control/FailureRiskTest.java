@@ -3,6 +3,14 @@ package io.stoker.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueSpecBuilder;
+import io.stoker.model.PreemptionRules;
+import io.stoker.model.feature.NoRequeue;
+import java.util.Map;
+import java.util.TreeMap;
 import io.stoker.control.health.NodeRisk;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
@@ -294,5 +302,33 @@ class FailureRiskTest {
         assertThat(count(Command.RequeueJob.class)).isEqualTo(1);
         assertThat(t.job(job).attempts()).hasSize(2);
         assertThat(nodesOf(job)).doesNotContain(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"preemptible", "no-requeue", "queue"})
+    void aGangThatMayNotBeStoppedIsNotMoved(String protection) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        mode("act");
+        JobSpec job = gang(8).withCheckpoint(new CheckpointRules(true, true, 2 * HOUR, 300_000));
+        QueueSpec queue =
+                QueueSpecBuilder.builder(new QueueSpec("q", false))
+                        .protectsJobs(protection.equals("queue"))
+                        .build();
+        t.ask(new Command.PutQueue(t.now, queue, "olga"));
+        running(
+                job.withQueue("q")
+                        .withPreemption(new PreemptionRules(!protection.equals("preemptible"), 0))
+                        .withEnvironment(
+                                new TreeMap<>(
+                                        protection.equals("no-requeue")
+                                                ? Map.of(NoRequeue.VARIABLE, "1")
+                                                : Map.<String, String>of())));
+        t.pass(HOUR);
+
+        reports(0, Finding.Kind.NVLINK);
+        t.pass(HOUR);
+        reports(0, Finding.Kind.MISSING_READINGS);
+
+        assertThat(count(Command.RequeueJob.class)).isZero();
     }
 }

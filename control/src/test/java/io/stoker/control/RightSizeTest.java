@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.JobState;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.size.UseProfile;
 import io.stoker.control.state.StateRestorer;
@@ -117,6 +118,19 @@ class RightSizeTest {
         assertThat(after(job, OUT_OF_MEMORY).memoryMib()).isEqualTo(1_300);
         assertThat(StateRestorer.restore(theatre.state().image()).digest())
                 .isEqualTo(theatre.state().digest());
+    }
+
+    @Test
+    void runningOutOfALoweredRequestUsesNoRetry() {
+        long job = theatre.submit(job("memory", 1).withRetries(new RetryRules(1, 0, 0)));
+        theatre.step(new Input.UseMeasured(job, SMALL));
+        assertThat(after(job, FAILED).memoryMib()).isEqualTo(500);
+
+        assertThat(after(job, OUT_OF_MEMORY).memoryMib()).isEqualTo(1_000);
+
+        theatre.startAll(job);
+        theatre.exit(job, 0, OUT_OF_MEMORY);
+        assertThat(theatre.stateOf(job)).isEqualTo(JobState.FAILED);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.WorkerSize;
 import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.node.StartRefusals;
 import io.stoker.control.state.Attempt;
@@ -230,6 +231,10 @@ final class FailureDecisions {
             }
             return;
         }
+        if (exit.cause() == Cause.OUT_OF_MEMORY && wasSizedDown(state, job)) {
+            events.add(new Event.JobRequeued(job.id(), exit.cause(), job.retries(), 0, -1));
+            return;
+        }
         long window = job.spec().failures().windowMillis();
         int before = window > 0 && at - job.retriesSince() >= window ? 0 : job.retries();
         if (before >= job.spec().retries().maxRetries() || OwnWish.isLast(job, exit)) {
@@ -241,6 +246,23 @@ final class FailureDecisions {
         long backoffMillis = vain == 0 ? 0 : job.spec().retries().backoffMillis(vain);
         long until = backoffMillis == 0 ? 0 : at + backoffMillis;
         events.add(new Event.JobRequeued(job.id(), exit.cause(), retry, until, avoided));
+    }
+
+    /// {@return whether `rightSize` gave the last attempt less than an earlier one had} It gives
+    /// that back after the first lack of memory.
+    private static boolean wasSizedDown(ClusterState state, Job job) {
+        if (!state.has(ClusterFeature.LOWERED_SIZE_RETRIES)
+                || WorkerSize.optedIn(job.spec()).isEmpty()) {
+            return false;
+        }
+        List<Attempt> all = job.attempts();
+        WorkerSize last = all.getLast().largestWorker();
+        return all.stream().noneMatch(one -> one.cause() == Cause.OUT_OF_MEMORY)
+                && all.stream()
+                        .map(Attempt::largestWorker)
+                        .anyMatch(one ->
+                                one.memoryMib() > last.memoryMib()
+                                        || one.gpuMilli() > last.gpuMilli());
     }
 
     /// {@return failures since the job last saved a checkpoint, with the one that is decided now}

@@ -1,5 +1,6 @@
 package io.stoker.control.health;
 
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.replace.WorkerMoves;
 import io.stoker.control.state.Attempt;
@@ -95,7 +96,7 @@ final class RiskActions {
         for (Exposure one : exposed.values()) {
             long interval = interval(one);
             if (mayMove
-                    && movable(one)
+                    && movable(one, state)
                     && gainMillis(now, one, interval, state) > 0
                     && hasRoom(one, state)) {
                 mayMove = false;
@@ -170,10 +171,12 @@ final class RiskActions {
     }
 
     /// Only a gang that may stand anywhere, and avoids risky nodes, is sure to end up elsewhere.
-    private boolean movable(Exposure one) {
+    private boolean movable(Exposure one, ClusterState state) {
         JobSpec spec = one.job.spec();
         return spec.workers() >= Placer.LARGE_GANG
                 && spec.checkpoint().resumes()
+                && state.scheduling().running().tenants().isPreemptible(spec)
+                && !NoRequeue.of(spec)
                 && !PodJob.isProtected(spec)
                 && Shape.Key.of(spec, List.of(), false).wantsGpusAlone()
                 && !movedAt.containsKey(one.job.id());

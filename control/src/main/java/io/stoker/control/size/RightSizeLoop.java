@@ -8,7 +8,6 @@ import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
@@ -106,7 +105,7 @@ public final class RightSizeLoop implements Loop {
             size = larger(size, new WorkerSize(0, current.memoryMib(), current.gpuMilli()));
         }
         if (last.cause() == Cause.OUT_OF_MEMORY) {
-            size = larger(size, raised(job, job.attempts().stream().map(RightSizeLoop::held)));
+            size = larger(size, raised(job, job.attempts().stream().map(Attempt::largestWorker)));
             reason = "attempt %d ran out of memory".formatted(last.number());
         }
         size = fitting(state, job.spec(), size);
@@ -153,7 +152,7 @@ public final class RightSizeLoop implements Loop {
     /// too far returns to the largest earlier one at once, instead of using up retries on the way.
     private static WorkerSize raised(Job job, Stream<WorkerSize> earlier) {
         Attempt last = job.attempts().getLast();
-        WorkerSize held = held(last);
+        WorkerSize held = last.largestWorker();
         WorkerSize before = earlier.reduce(held, RightSizeLoop::larger);
         List<String> chosen = WorkerSize.optedIn(job.spec());
         WorkerSize asked = WorkerSize.of(job.spec());
@@ -170,13 +169,6 @@ public final class RightSizeLoop implements Loop {
         long mib = Math.max(before.memoryMib(), Recommendation.raisedMib(held.memoryMib()));
         return new WorkerSize(
                 0, chosen.contains(WorkerSize.MEMORY) && asked.memoryMib() > 0 ? mib : 0, 0);
-    }
-
-    private static WorkerSize held(Attempt attempt) {
-        return attempt.workers().stream()
-                .map(Worker::allocation)
-                .map(one -> new WorkerSize(one.cpuMilli(), one.memoryMib(), one.milliEach()))
-                .reduce(WorkerSize.NONE, RightSizeLoop::larger);
     }
 
     private static WorkerSize larger(WorkerSize a, WorkerSize b) {

@@ -1,5 +1,6 @@
 package io.stoker.control.state;
 
+import io.stoker.model.WorkerSize;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
@@ -321,5 +322,19 @@ public final class Attempt {
 
     public long placedAt() {
         return placedAt;
+    }
+
+    /// {@return the maximum of each resource among its workers}
+    public WorkerSize largestWorker() {
+        WorkerSize largest = WorkerSize.NONE;
+        for (Worker worker : workers()) {
+            Allocation one = worker.allocation();
+            largest =
+                    new WorkerSize(
+                            Math.max(largest.cpuMilli(), one.cpuMilli()),
+                            Math.max(largest.memoryMib(), one.memoryMib()),
+                            Math.max(largest.gpuMilli(), one.milliEach()));
+        }
+        return largest;
     }
 }
