@@ -1,12 +1,16 @@
 package io.stoker.agent.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stoker.model.Draws;
 import io.stoker.model.Workload;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,9 +59,89 @@ class JobShellTest {
         assertThat(inJob(text)).isEqualTo(run(List.of("/bin/sh", "-c", text, "sh", "a b")));
     }
 
+    private static final List<String> COMMANDS =
+            """
+            x=$((08))
+            n=08; echo $((n * 1000))
+            n=8; echo $((n / 2))
+            n=many; echo $((n + 1))
+            echo $((1 / 0))
+            for i in $((08)); do :; done
+            echo ${a b}
+            echo ${unknown:-a.b} ${#1}
+            echo ${unknown?}
+            exec >/no/folder/log
+            exec 3<missing
+            exec 3<env.sh
+            : >/no/folder/log
+            true >/no/folder/log
+            export A = b
+            export A-B=1
+            export $(echo A=1 '#')
+            export A=1 B; echo $A
+            unset a-b
+            readonly R=1; R=2
+            shift
+            shift 3
+            eval 'if'
+            eval 'echo $1'
+            . ./missing
+            . "$(pwd)/missing" x
+            . ./env.sh
+            local a
+            return 3
+            false
+            cd /no/folder
+            """
+                    .lines()
+                    .toList();
+
+    private static final List<String> PLACES =
+            List.of(
+                    "%s",
+                    "true && %s && echo and",
+                    "%s || echo or",
+                    "if %s; then echo then; fi",
+                    "f() { %s; echo function; }; f 1",
+                    "(%s; echo subshell)",
+                    "for j in 1; do\n%s\ndone",
+                    "set -e; %s");
+
+    @Test
+    void generatedTextsPrintAndFailAsInDash() throws Exception {
+        assumeTrue(Path.of("/bin/sh").toRealPath().endsWith("dash"));
+        Draws draws = Draws.stream(1, "texts");
+        for (int round = 0; round < 4 * COMMANDS.size(); round++) {
+            String first = COMMANDS.get(round % COMMANDS.size());
+            String second = COMMANDS.get(draws.below(COMMANDS.size()));
+            String text =
+                    Stream.of(first, second)
+                            .map(PLACES.get(draws.below(PLACES.size()))::formatted)
+                            .collect(Collectors.joining("\necho next\n", "", "\necho end"));
+
+            assertThat(inJob(text))
+                    .as(text)
+                    .isEqualTo(run(List.of("/bin/sh", "-c", text, "sh", "a b")));
+        }
+    }
+
+    @Test
+    void anErrorAfterALongLoopEndsTheText() throws Exception {
+        assertThat(inJob("i=0; while [ $i -lt 900 ]; do i=$((i+1)); done\nx=$((08))\necho on"))
+                .isEqualTo("failed");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "echo 'my-f() { echo f; }; shift 9' >lib.sh; . ./lib.sh; my-f",
+                "x=$((1))\nmy-f() { echo f; }\nmy-f",
+                "source a/bin/activate || F=env.sh; . $F; echo $WHICH",
+                "set -a; x=$((1)); env | grep -c -e POSIX -e _stoker; true a && echo $_",
+                "f() { return 1; }; trap 'echo bye' EXIT; . ./env.sh; f; echo on; f",
+                "sleep 9 & kill -SIGTERM ${!} && echo sent; e=1+2; echo $((e))",
+                "export A=1; (false); false | true; echo ${PIPESTATUS[@]}",
+                "#!/bin/bash\nshift 3\necho on",
                 "source env.sh; source ./missing; echo $WHICH",
                 "set -euo pipefail; rates=(1 2); [[ -n $1 ]] && echo ${rates[1]} {1..3} $LINENO",
                 "cat <(echo -e 'a\\tb') - <<<c"
