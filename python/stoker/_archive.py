@@ -18,6 +18,7 @@ from ._errors import StokerError
 from ._git import is_folder, select
 from ._transport import DATA, END, EXIT, MAX_FRAME_BYTES, READY, START, Tunnel
 
+_DELETION = "other/0/0//"  # See io.stoker.protocol.files.FolderEntry.
 _FOLDER, _FILE, _LINK = 1, 2, 3
 _MAX_ENTRIES = 500_000
 _MAX_DEPTH = 100
@@ -154,6 +155,9 @@ class Receiver:
         for path, to in links.items():
             _link(path, to)
         for name in filter(None, self._tunnel.expect(EXIT).decode().split("\0")):
+            if name.startswith(_DELETION):
+                warnings.warn(name.removeprefix(_DELETION), stacklevel=2)
+                continue
             warnings.warn(f"download: left out {name!r}, which is a pipe, socket or device", stacklevel=1)
 
     def _place(self, folder: Path, name: str) -> Path:

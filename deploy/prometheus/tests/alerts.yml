@@ -186,6 +186,14 @@ tests:
     promql_expr_test:
       - {eval_time: 9m, expr: *firing, exp_samples: []}
       - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerDiskAlmostFull"}', value: 1}]}
+  - name: StokerResultsDeletedEarly
+    interval: 1m
+    input_series:
+      - {series: 'stoker_early_deletion_timestamp_seconds{node="n1"}', values: _x5 300x70}
+    promql_expr_test:
+      - {eval_time: 4m, expr: *firing, exp_samples: []}
+      - {eval_time: 7m, expr: *firing, exp_samples: [{labels: '{alertname="StokerResultsDeletedEarly"}', value: 1}]}
+      - {eval_time: 70m, expr: *firing, exp_samples: []}
   - name: StokerPoolCannotResize
     interval: 1m
     input_series:

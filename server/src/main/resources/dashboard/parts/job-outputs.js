@@ -48,13 +48,15 @@ class JobOutputs extends JobPanel {
             : nothing
         }
         ${value?.items.length && !value.more ? html`<a class="quiet-link" download href=${this.address('download', this.path)}>Download as ZIP</a>` : nothing}</header>
-      <div class="body capped" tabindex="0">${problem ? problemMark(problem) : this.files(value?.items)}</div>
+      <div class="body capped" tabindex="0">${problem ? problemMark(problem) : this.files(value?.items, value?.deleted)}</div>
+      ${value?.deleted ? html`<p class="pager hint">Files are missing: ${value.deleted}.</p>` : nothing}
       ${value?.more ? html`<p class="pager hint muted">The first ${count(value.items.length)}. <code>stoker cp</code> copies all.</p>` : nothing}</section>`;
   }
 
-  /** @param {Entry[]} [entries] */
-  files(entries) {
+  /** @param {Entry[]} [entries] @param {string} [deleted] */
+  files(entries, deleted) {
     if (!entries) return html`<p class="muted">Loading…</p>`;
+    if (!entries.length && deleted) return nothing;
     if (!entries.length)
       return html`<p class="hint muted">No files. What a job writes to <code>$STOKER_OUTPUT_DIR</code> or into its own directory appears here; files in a shared <code>workdir</code> do not.</p>`;
     return table(

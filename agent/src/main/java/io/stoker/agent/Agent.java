@@ -185,7 +185,8 @@ public final class Agent implements AutoCloseable {
                         new EndedFolders(directories, config.outputs()),
                         processes.setups(),
                         running,
-                        this::say);
+                        this::say,
+                        vitals::deletedEarly);
         this.lease = new LeaseShell(directory.path(), config.address(), cgroups, this::tell);
         this.link =
                 new Link(
@@ -257,7 +258,7 @@ public final class Agent implements AutoCloseable {
                                 this::tell),
                         new WorkerSignals(processes, inside, lease.table(), this::tell),
                         stalls);
-        Periodic.schedule(pruner, oldFiles::prune, 30, 600, TimeUnit.SECONDS);
+        Periodic.schedule(pruner, oldFiles::ask, 30, 600, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
     }
 

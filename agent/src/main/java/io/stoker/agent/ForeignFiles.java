@@ -41,9 +41,9 @@ final class ForeignFiles {
     private static final int MAX_LINEAGE_BYTES = 4_096;
     private static final long SHARED_READ_MILLIS = 1_000;
 
-    /// A job's folder, a worker's folder, or the note of a job's `keepOutputs`.
+    /// A job's folder, a worker's folder, or a note about a job's folders.
     private static final Pattern NUMBERED =
-            Pattern.compile("(?:\\.keep-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+)?");
+            Pattern.compile("(?:\\.keep-|\\.user-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+)?");
 
     private final Path data;
     private final Directories directories;
@@ -136,6 +136,7 @@ final class ForeignFiles {
             Path target = move(found, data, fork);
             checkpoints.setAside(fork.jobId(), target.resolve("checkpoint-store"));
         }
+        directories.deletions().forget(fork);
         unfinished = Fork.NONE;
         if (sharesOutputs) {
             setAsideShared(answer.getOutputs());

@@ -1,53 +1,69 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.process.WarmSpares;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.EndedFolders;
 import io.stoker.agent.workdir.Retention;
-import io.stoker.protocol.proto.EndedJob;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.JobFolders;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes the files of workers and jobs that ended.
+/// Deletes the files of workers and jobs that ended, when the controller has answered: it knows
+/// which jobs have ended, and its clock is a second opinion on what is old.
 ///
 /// @param running a live view of the agent's workers
+/// @param deletedEarly hears that a result was deleted before its time
 record OldFiles(
         Retention retention,
         EndedFolders folders,
         SetupCache setups,
         Set<WorkerKey> running,
-        Consumer<FromAgent> controller) {
+        Consumer<FromAgent> controller,
+        Runnable deletedEarly) {
     private static final Logger LOG = LoggerFactory.getLogger(OldFiles.class);
 
-    void prune() {
-        Set<String> inUse =
-                running.stream().map(WorkerKey::directoryName).collect(Collectors.toSet());
+    void ask() {
+        JobFolders.Builder question = JobFolders.newBuilder();
         try {
-            int deleted =
-                    retention.prune(
-                            System.currentTimeMillis(),
-                            name -> inUse.contains(name) || WarmSpares.isName(name));
-            if (deleted > 0) {
-                LOG.info("deleted the files of {} workers that ended", deleted);
-            }
-            setups.prune(folders.space(), System.currentTimeMillis(), this::runs);
-            // What may go of the rest the controller knows.
-            controller.accept(
-                    FromAgent.newBuilder()
-                            .setJobFolders(JobFolders.newBuilder().addAllJobIds(folders.jobs()))
-                            .build());
-        } catch (IOException | RuntimeException keptForNow) {
+            question.addAllJobIds(folders.jobs());
+        } catch (IOException | RuntimeException unreadable) {
             // The timer drops a task that throws.
-            LOG.warn("old files of workers could not be deleted: {}", keptForNow.toString());
+            LOG.warn("the folders of jobs could not be listed: {}", unreadable.toString());
+        }
+        controller.accept(FromAgent.newBuilder().setJobFolders(question).build());
+    }
+
+    void prune(EndedJobs ended) {
+        long own = System.currentTimeMillis();
+        long now = ended.getNowMillis() > 0 ? Math.min(own, ended.getNowMillis()) : own;
+        attempt(
+                "setup",
+                () -> {
+                    setups.prune(folders.space(), now, this::runs);
+                    folders.directories().deletions().prune(now);
+                    return 0;
+                });
+        attempt(
+                "workers",
+                () -> retention.prune(now, this::runs, DiskSpace.of(retention.workers())));
+        attempt("jobs", () -> folders.prune(ended.getJobsList(), now, this::busy, DiskSpace::of));
+    }
+
+    private void attempt(String whose, Callable<Integer> pruning) {
+        try {
+            if (pruning.call() > 0) {
+                deletedEarly.run();
+            }
+        } catch (Exception keptForNow) {
+            LOG.warn("old files of {} could not be deleted: {}", whose, keptForNow.toString());
         }
     }
 
@@ -56,18 +72,8 @@ record OldFiles(
                 || running.stream().anyMatch(key -> key.directoryName().equals(directory));
     }
 
-    /// A job that is over may have workers here that still save and end.
-    void prune(EndedJobs ended) {
-        Set<Long> busy = running.stream().map(WorkerKey::jobId).collect(Collectors.toSet());
-        List<EndedJob> over =
-                ended.getJobsList().stream().filter(job -> !busy.contains(job.getJobId())).toList();
-        try {
-            int deleted = folders.prune(over, System.currentTimeMillis());
-            if (deleted > 0) {
-                LOG.info("deleted the outputs and checkpoints of {} jobs that ended", deleted);
-            }
-        } catch (IOException | RuntimeException keptForNow) {
-            LOG.warn("old files of jobs could not be deleted: {}", keptForNow.toString());
-        }
+    /// A job that is over may have workers here that still save and end, or be requeued.
+    private boolean busy(long jobId) {
+        return running.stream().anyMatch(key -> key.jobId() == jobId);
     }
 }

@@ -67,6 +67,7 @@ final class Vitals implements AutoCloseable {
     private final Supplier<Set<WorkerKey>> running;
     private final SiteChecks checks;
     private final DiskCheck disk;
+    private volatile long deletedEarlyAt;
     private final AgentConfig config;
     private final GpuWatch watch;
     private final NodeDescription describer;
@@ -214,6 +215,15 @@ final class Vitals implements AutoCloseable {
 
     DiskSpace disk() {
         return disk.space();
+    }
+
+    void deletedEarly() {
+        deletedEarlyAt = System.currentTimeMillis();
+    }
+
+    /// {@return when this agent last deleted a result before its time, 0 for never}
+    long deletedEarlyAt() {
+        return deletedEarlyAt;
     }
 
     SiteChecks checks() {

@@ -241,6 +241,7 @@ final class Wire {
                         .setDiskStallMillis(stalls.diskMillis())
                         .setDiskFreeBytes(vitals.disk().freeBytes())
                         .setDiskTotalBytes(vitals.disk().totalBytes())
+                        .setDeletedEarlyAt(vitals.deletedEarlyAt())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
                         .setMemoryUsedBytes(readings.host().memoryUsedBytes());
         vitals.use().describe(out);

@@ -3,6 +3,7 @@ package io.stoker.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stoker.model.edge.FileTree;
 import io.grpc.ManagedChannel;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.Trees;
@@ -152,7 +153,7 @@ class ContainerStepsIT {
                         """);
 
         assertThat(log.lines()).containsExactly("changed", "entry image", "changed");
-        assertThat(Trees.bytes(top.resolve("agent/image-cache"))).isLessThan(10 << 20);
+        assertThat(FileTree.bytes(top.resolve("agent/image-cache"))).isLessThan(10 << 20);
     }
 
     @Test

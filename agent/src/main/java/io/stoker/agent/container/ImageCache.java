@@ -1,11 +1,12 @@
 package io.stoker.agent.container;
 
-import io.stoker.agent.os.Trees;
+import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.edge.Eviction.Kind;
+import io.stoker.agent.cleanup.Cleanup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -46,33 +47,37 @@ public final class ImageCache {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /// Deletes the folders of accounts without containers, the least recently used first.
+    /// Deletes the folders of accounts without containers while all are too large.
     public void prune() throws IOException {
         if (!Files.isDirectory(top)) {
             return;
         }
-        long excessBytes = Trees.bytes(top) - (limitMib << 20);
+        var cleanup = new Cleanup();
         for (Path account : list(top)) {
-            Path removed = top.resolve("removed-" + UUID.randomUUID());
-            if (excessBytes > 0 && moveIfUnused(account, removed)) {
-                excessBytes -= Trees.bytes(removed);
-                Trees.deleteIfPossible(removed);
-            }
+            cleanup.add(
+                    Cleanup.Target.ofCache(account, this::moveIfUnused),
+                    "uid " + account.getFileName(),
+                    inUse(account) ? Kind.PINNED : Kind.CACHE,
+                    account.toFile().lastModified());
         }
+        cleanup.enforce("nodeImageCache", limitMib << 20, DiskSpace.of(top));
     }
 
     private synchronized boolean moveIfUnused(Path account, Path to) throws IOException {
-        if (list(account).stream().anyMatch(link -> !link.endsWith(FILES) && Files.exists(link))) {
+        if (inUse(account)) {
             return false;
         }
         Files.move(account, to);
         return true;
     }
 
+    private static boolean inUse(Path account) throws IOException {
+        return list(account).stream().anyMatch(link -> !link.endsWith(FILES) && Files.exists(link));
+    }
+
     private static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
-            return entries.sorted(Comparator.comparingLong(one -> one.toFile().lastModified()))
-                    .toList();
+            return entries.toList();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.agent.files;
 
+import java.util.stream.Stream;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Enclosure;
@@ -57,6 +58,9 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         for (Path folder : folders) {
             if (Files.exists(folder)) {
                 Trees.delete(folder);
+                directories
+                        .deletions()
+                        .note(folder, "the job's outputs", "as `stoker delete-outputs` asked");
             }
         }
         return folders.getFirst();
@@ -99,20 +103,57 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
             } catch (IOException failed) {
                 throw new IOException(ArchiveReader.describe(failed), failed);
             }
+            if (asked.path().isEmpty()) {
+                deleted(key, argument)
+                        .ifPresent(why -> skipped.add(FolderEntry.deletion(why).word()));
+            }
             frames.write(Frames.Type.EXIT, skipped.toArray(String[]::new));
             return;
         }
+        String missing =
+                "there is no '%s' in its outputs (%s) or its own working folder; "
+                        .formatted(asked.path(), outputs);
         throw new IOException(
-                "there is no '%s' in its outputs (%s) or its own working folder; a job keeps results by writing them to $STOKER_OUTPUT_DIR"
-                        .formatted(asked.path(), outputs));
+                deleted(key, argument)
+                        .map(why -> asked.path().isEmpty() ? why : missing + why)
+                        .orElse(
+                                missing
+                                        + "a job keeps results by writing them to $STOKER_OUTPUT_DIR"));
+    }
+
+    /// {@return when and why the node deleted places where the asked path may have been}
+    public Optional<String> deleted(WorkerKey key, String argument) {
+        String path = Asked.of(argument).path();
+        Path work = WorkerDirectory.of(directories.workers(), key).work();
+        return Stream.of(folder(argument), work)
+                .flatMap(root ->
+                        Stream.of(root.resolve(path).normalize())
+                                .filter(one -> one.startsWith(root)))
+                .flatMap(one -> directories.deletions().explain(one).stream())
+                .distinct()
+                .reduce((outputs, own) -> outputs + "; " + own);
     }
 
     /// {@return the entries of a folder in the job's outputs and of what it wrote into its own
-    /// directory, as words}
+    /// directory, as words, after one for a deletion}
     public String[] list(WorkerKey key, String argument) throws IOException {
+        Optional<String> deleted = deleted(key, argument);
+        Stream<String> entries;
+        try {
+            entries = entries(key, argument);
+        } catch (IOException failed) {
+            throw new IOException(
+                    ArchiveReader.describe(failed) + deleted.map(why -> "; " + why).orElse(""),
+                    failed);
+        }
+        return Stream.concat(deleted.map(why -> FolderEntry.deletion(why).word()).stream(), entries)
+                .toArray(String[]::new);
+    }
+
+    private Stream<String> entries(WorkerKey key, String argument) throws IOException {
         Asked asked = Asked.of(argument);
         if (!Files.exists(folder(argument))) {
-            return new String[0];
+            return Stream.empty();
         }
         WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
         FileRights rights = new UserRights(user(directory, asked.user()));
@@ -124,23 +165,19 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
                         Files.isDirectory(
                                 directory.work().resolve(asked.path()), LinkOption.NOFOLLOW_LINKS));
         Map<String, String> words = new TreeMap<>();
-        try {
-            if (!hasOwn || rights.run(() -> Files.exists(folder(argument).resolve(asked.path())))) {
-                reader.list(folder(argument), asked.path(), FolderEntry.MAX_LISTED + 1)
-                        .forEach(one -> words.put(one.name(), one.word()));
-            }
-            if (hasOwn) {
-                for (FolderEntry one :
-                        reader.list(directory.work(), asked.path(), ArchiveWriter.MAX_ENTRIES)) {
-                    if (written.includes(asked.path(), one.name())) {
-                        words.putIfAbsent(one.name(), one.word());
-                    }
+        if (!hasOwn || rights.run(() -> Files.exists(folder(argument).resolve(asked.path())))) {
+            reader.list(folder(argument), asked.path(), FolderEntry.MAX_LISTED + 1)
+                    .forEach(one -> words.put(one.name(), one.word()));
+        }
+        if (hasOwn) {
+            for (FolderEntry one :
+                    reader.list(directory.work(), asked.path(), ArchiveWriter.MAX_ENTRIES)) {
+                if (written.includes(asked.path(), one.name())) {
+                    words.putIfAbsent(one.name(), one.word());
                 }
             }
-        } catch (IOException failed) {
-            throw new IOException(ArchiveReader.describe(failed), failed);
         }
-        return words.values().stream().limit(FolderEntry.MAX_LISTED + 1).toArray(String[]::new);
+        return words.values().stream().limit(FolderEntry.MAX_LISTED + 1);
     }
 
     /// Outputs may be kept for longer than the worker's directory.

@@ -1,8 +1,6 @@
 package io.stoker.agent.logs;
 
 import io.stoker.agent.core.WorkerKey;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The files that hold what one worker printed.
@@ -28,14 +26,5 @@ public record LogFile(Path directory) {
     /// {@return which part was dropped, as [Gap] keeps it}
     Path gap() {
         return directory.resolve("stdout.gap");
-    }
-
-    /// {@return bytes that the log takes on the disk, about}
-    public long bytes() {
-        try {
-            return Files.size(text()) - Gap.of(this).length();
-        } catch (IOException noLog) {
-            return 0;
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.agent.logs;
 
+import io.stoker.agent.cleanup.Deletions;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.protocol.proto.LogLines;
@@ -53,7 +54,8 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
         } catch (IllegalArgumentException noPattern) {
             answer.setProblem(String.valueOf(noPattern.getMessage()));
         } catch (NoSuchFileException nothingSaid) {
-            answer.setKnown(silent.test(key));
+            String deleted = new Deletions(workers).explain(log.directory()).orElse("");
+            answer.setKnown(deleted.isEmpty() && silent.test(key)).setDeleted(deleted);
         } catch (IOException unreadable) {
             answer.setProblem("its log cannot be read: " + unreadable);
         }

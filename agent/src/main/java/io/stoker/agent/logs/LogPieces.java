@@ -1,5 +1,6 @@
 package io.stoker.agent.logs;
 
+import io.stoker.agent.cleanup.Deletions;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.protocol.proto.LogChunk;
@@ -41,7 +42,10 @@ public record LogPieces(Path workers, Predicate<WorkerKey> silent) {
                     .setData(ByteString.copyFrom(piece.flip()))
                     .build();
         } catch (NoSuchFileException nothingSaid) {
-            return answer.setKnown(silent.test(key)).build();
+            String deleted = new Deletions(workers).explain(log.directory()).orElse("");
+            return answer.setKnown(deleted.isEmpty() && silent.test(key))
+                    .setDeleted(deleted)
+                    .build();
         } catch (IOException unreadable) {
             return answer.setKnown(false).build();
         }

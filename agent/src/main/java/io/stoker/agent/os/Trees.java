@@ -1,5 +1,7 @@
 package io.stoker.agent.os;
 
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import io.stoker.model.edge.FileTree;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -25,6 +27,8 @@ public final class Trees {
     /// Each folder inside another one costs open files and stack while it is deleted; a program may
     /// have made them without end.
     private static final int DEEPEST = 1_000;
+
+    private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
 
     private Trees() {}
 
@@ -73,13 +77,26 @@ public final class Trees {
         }
     }
 
-    /// {@return the sizes of all files below a directory; those that cannot be read count nothing}
-    public static long bytes(Path root) throws IOException {
-        return FileTree.bytes(root);
+    /// What is mounted below a job's folder, such as a share, is not the job's to lose.
+    private static void requireNoMount(Path root) throws IOException {
+        if (!Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        String below = root.toRealPath().toString().replace(" ", "\\040") + "/";
+        try (Stream<String> mounts = Files.lines(MOUNTS, StandardCharsets.ISO_8859_1)) {
+            Optional<String> mount =
+                    mounts.map(line -> line.split(" ")[4])
+                            .filter(point -> (point + "/").startsWith(below))
+                            .findFirst();
+            if (mount.isPresent()) {
+                throw new IOException("a file system is mounted at " + mount.get());
+            }
+        }
     }
 
     /// Deletes a directory, or a file. Folders that a program made read-only or unreadable go too.
     public static void delete(Path root) throws IOException {
+        requireNoMount(root);
         if ((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0) {
             // Jobs may run as another user, who could put a link to anything into the way.
             try (DirectoryStream<Path> parent = Files.newDirectoryStream(root.resolveSibling(""))) {

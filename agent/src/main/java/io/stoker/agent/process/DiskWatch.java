@@ -1,8 +1,8 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -164,11 +164,13 @@ final class DiskWatch {
         if (DiskNote.of(directory).why().isEmpty()) {
             return;
         }
+        var deletions = new Deletions(directory.path().resolveSibling(""));
         for (Path folder :
                 List.of(directory.work(), directory.temporary(), directory.container())) {
-            if (Files.isDirectory(folder)) {
-                Trees.deleteIfPossible(folder);
-            }
+            deletions.delete(
+                    folder,
+                    "the worker's working directory",
+                    "because the worker filled too much of the disk");
         }
     }
 }

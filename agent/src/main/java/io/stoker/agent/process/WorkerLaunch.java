@@ -118,6 +118,7 @@ record WorkerLaunch(
         Allocation holds = order.allocation();
         WorkerDirectory.Spec spec = storedSpec(order);
         directory.create(spec);
+        directory.user(order.spec().user());
         new ShortTmp(directory).create(order);
         DiskNote.of(directory).begin(holds.scratchMib());
         long intervalMillis =
@@ -143,6 +144,10 @@ record WorkerLaunch(
         start.step(
                 "its checkpoint folder",
                 directories.checkpoints(order.jobId(), spec.checkpoints()));
+        directories
+                .deletions()
+                .explain(directories.checkpoints(order.jobId(), spec.checkpoints()))
+                .ifPresent(directory::explain);
         Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints(), chosen);
         boolean contained = !order.spec().launch().image().isEmpty();
         start.step("its image", order.spec().launch().image(), LOOKUP_MILLIS);
@@ -399,11 +404,12 @@ record WorkerLaunch(
             throws IOException {
         Path own = directories.outputs(order.jobId(), order.spec());
         start.step("its output folder", own);
+        directories.deletions().explain(own).ifPresent(directory::explain);
         variables.put("STOKER_OUTPUT_DIR", directories.create(own).toString());
         ResultRules results = order.spec().results();
         int rank = order.gang().rankOf(order.allocation().rank());
         OutputPromise.of(results, own, rank).write(directory);
-        EndedFolders.keep(directories, order.jobId(), results.keepMillis());
+        EndedFolders.note(directories, order.jobId(), order.spec());
         if (directories.keepMillis(results.keepMillis()) < results.keepMillis()) {
             directory.explain(
                     "keepOutputs: this node keeps outputs for at most %.1f days (nodeOutputKeepMax); copy them with `stoker cp` before then"
@@ -411,7 +417,7 @@ record WorkerLaunch(
         }
         Optional<ArrayTask> task = order.spec().task();
         if (task.isPresent()) {
-            EndedFolders.keep(directories, task.get().arrayId(), results.keepMillis());
+            EndedFolders.note(directories, task.get().arrayId(), order.spec());
         }
         List<Path> inputs = order.spec().inputs().stream().map(directories::outputs).toList();
         if (inputs.isEmpty()) {
@@ -430,8 +436,13 @@ record WorkerLaunch(
             start.step("an input", input);
             if (reads && !Files.isDirectory(input)) {
                 directory.explain(
-                        "job %s ran on another node, and its outputs are not seen here; give all nodes the same nodeOutputs on a shared file system"
-                                .formatted(input.getFileName()));
+                        directories
+                                .deletions()
+                                .explain(input)
+                                .map(why -> "job %s: %s".formatted(input.getFileName(), why))
+                                .orElse(
+                                        "job %s ran on another node, and its outputs are not seen here; give all nodes the same nodeOutputs on a shared file system"
+                                                .formatted(input.getFileName())));
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.stoker.agent.setup;
 
+import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.edge.Eviction.Kind;
+import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.launch.JobShell;
-import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.OutputSpace;
@@ -17,12 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -35,7 +35,7 @@ public final class SetupCache {
 
     private static final String SCRIPT = "stoker-setup";
     private static final String LINK = "setup";
-    private static final String REMOVED = "removed-";
+    private static final String USER = "user";
 
     private final Directories directories;
     private final Path top;
@@ -63,7 +63,7 @@ public final class SetupCache {
         }
         Path entry =
                 top.resolve(new SetupKey(job, worker.files(), work).compute(command.get(), image));
-        link(worker, entry);
+        link(worker, entry, job.user());
         if (!image.isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
             variables.put("STOKER_SETUP_CONTAINED", "1");
         }
@@ -71,7 +71,8 @@ public final class SetupCache {
         return Optional.of(entry);
     }
 
-    private synchronized void link(WorkerDirectory worker, Path entry) throws IOException {
+    private synchronized void link(WorkerDirectory worker, Path entry, String user)
+            throws IOException {
         try (InputStream script =
                 Objects.requireNonNull(SetupCache.class.getResourceAsStream("setup.sh"))) {
             Notifier.install(
@@ -80,8 +81,12 @@ public final class SetupCache {
                     new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
         Notifier.install(directories.tools(), "stoker-shell", JobShell.SCRIPT);
-        Files.setLastModifiedTime(
-                directories.create(entry), FileTime.fromMillis(System.currentTimeMillis()));
+        if (Files.notExists(entry)) {
+            Files.createSymbolicLink(
+                    directories.create(entry).resolve(USER),
+                    Path.of(user.replaceAll("[^!-~]", "?")));
+        }
+        Files.setLastModifiedTime(entry, FileTime.fromMillis(System.currentTimeMillis()));
         Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwx--x--x"));
         Files.createSymbolicLink(worker.path().resolve(LINK), entry);
         supersedeOthers(entry);
@@ -140,8 +145,8 @@ public final class SetupCache {
                 worker.temporary().resolve(".in-setup"), java.nio.file.LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Deletes entries that no worker uses: those that are too old, and the least recently used
-    /// while all are too large.
+    /// Deletes entries that no worker uses: those that are too old, and others while all are too
+    /// large.
     ///
     /// @param runs whether the worker with this directory name starts or runs, at the time of the
     ///   call
@@ -149,26 +154,33 @@ public final class SetupCache {
         if (!Files.isDirectory(top)) {
             return;
         }
-        for (Path used : inUse(runs)) {
-            used.toFile().setLastModified(now);
-        }
-        long excessBytes =
-                Trees.bytes(top) - space.mostBytes(Files.getFileStore(top).getTotalSpace());
-        for (Path entry :
-                list(top).stream()
-                        .sorted(Comparator.comparing(Entry::usedAt))
-                        .map(Entry::path)
-                        .toList()) {
-            boolean due =
-                    excessBytes > 0
-                            || now - entry.toFile().lastModified() > space.keepMillis()
-                            || entry.getFileName().toString().startsWith(REMOVED);
-            // Moved first, so that no worker finds a part of it.
-            Path removed = top.resolve(REMOVED + UUID.randomUUID());
-            if (due && moveIfUnused(entry, removed, runs)) {
-                excessBytes -= Trees.bytes(removed);
-                Trees.deleteIfPossible(removed);
+        List<Path> used = inUse(runs);
+        used.forEach(one -> one.toFile().setLastModified(now));
+        var cleanup = new Cleanup();
+        for (Path entry : list(top)) {
+            var target = Cleanup.Target.ofCache(entry, (from, to) -> moveIfUnused(from, to, runs));
+            long usedAt = entry.toFile().lastModified();
+            if (Cleanup.expired(usedAt, space.keepMillis(), now)
+                    || entry.getFileName().toString().startsWith(Cleanup.REMOVED)) {
+                target.deleter().delete("unused");
+            } else {
+                cleanup.add(
+                        target,
+                        user(entry),
+                        used.contains(entry) ? Kind.PINNED : Kind.CACHE,
+                        usedAt);
             }
+        }
+        DiskSpace disk = DiskSpace.of(top);
+        cleanup.enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
+    }
+
+    /// Without `jobUser` one account owns all entries, so each has a link that names its user.
+    private static String user(Path entry) {
+        try {
+            return Files.readSymbolicLink(entry.resolve(USER)).toString();
+        } catch (IOException ofEarlierRelease) {
+            return Cleanup.owner(entry);
         }
     }
 
@@ -189,11 +201,9 @@ public final class SetupCache {
         }
     }
 
-    private record Entry(Path path, long usedAt) {}
-
-    private static List<Entry> list(Path folder) throws IOException {
+    private static List<Path> list(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
-            return entries.map(one -> new Entry(one, one.toFile().lastModified())).toList();
+            return entries.toList();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.notify.Places;
@@ -53,6 +54,10 @@ public record Directories(
         return Files.createDirectories(
                 folder,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    public Deletions deletions() {
+        return new Deletions(workers);
     }
 
     /// {@return for how long a job's `keepOutputs` holds here}

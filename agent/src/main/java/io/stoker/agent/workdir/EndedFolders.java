@@ -1,22 +1,32 @@
 package io.stoker.agent.workdir;
 
-import io.stoker.agent.os.Trees;
-import io.stoker.model.edge.ClockSteps;
+import io.stoker.agent.cleanup.Cleanup;
+import io.stoker.agent.cleanup.Deletions;
+import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.JobSpec;
+import io.stoker.model.edge.Eviction.Kind;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.EndedJob;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /// Deletes the folders in which jobs left outputs and checkpoints: of each job some time after its
-/// end, and the oldest earlier when all of them take more of the disk than they may. What a job
-/// asked to keep for a time of its own is never deleted before that.
+/// end, and some earlier when all of them take more of the disk than they may. What a job asked to
+/// keep for a time of its own is never deleted before that.
 ///
 /// Only the controller knows whether a job has ended and whether another one that has not still
 /// reads its outputs, so nothing is deleted that it has not named.
@@ -24,45 +34,44 @@ import java.util.TreeSet;
 /// @param space how much may be kept, and for how long
 public record EndedFolders(Directories directories, OutputSpace space) {
 
-    /// What the name of a note begins with that says how long a job's folders are kept.
-    private static final String NOTE = ".keep-";
+    /// Begins the name of a note that says how long a job's folders are kept.
+    private static final String KEEP = ".keep-";
 
-    private record Ended(List<Path> folders, long endedAt, boolean promised) {
+    /// Begins the name of a note that names a job's user. Its time of change is the job's end, or
+    /// when the job was last known to be needed.
+    private static final String USER = ".user-";
 
-        long bytes() throws IOException {
-            long bytes = 0;
-            for (Path folder : folders) {
-                bytes += Trees.bytes(folder);
-            }
-            return bytes;
-        }
-
-        boolean delete() {
-            return folders.stream().allMatch(Trees::deleteIfPossible);
-        }
-    }
-
-    /// Remembers how long a job wants its folders to be kept, for when the controller has forgotten
-    /// the job.
-    public static void keep(Directories directories, long jobId, long keepMillis)
-            throws IOException {
-        if (keepMillis > 0) {
-            Files.writeString(note(directories, jobId), Long.toString(keepMillis));
+    /// Remembers what pruning needs of a job, for when the controller has forgotten it.
+    public static void note(Directories directories, long jobId, JobSpec job) throws IOException {
+        Files.writeString(directories.checkpoints().resolve(USER + jobId), job.user());
+        if (job.results().keepMillis() > 0) {
+            Files.writeString(
+                    directories.checkpoints().resolve(KEEP + jobId),
+                    Long.toString(job.results().keepMillis()));
         }
     }
 
-    private static Path note(Directories directories, long jobId) {
-        return directories.checkpoints().resolve(NOTE + jobId);
+    private Path note(String kind, long jobId) {
+        return directories.checkpoints().resolve(kind + jobId);
     }
 
-    private long keepMillis(EndedJob job) {
+    private Optional<String> read(String kind, long jobId) {
         try {
-            return job.getKeepMillis() > 0
-                    ? job.getKeepMillis()
-                    : Long.parseLong(Files.readString(note(directories, job.getJobId())));
-        } catch (IOException | NumberFormatException itSaidNothing) {
-            return 0;
+            return Optional.of(SmallFile.regularText(note(kind, jobId), 4_096))
+                    .filter(text -> !text.isEmpty());
+        } catch (IOException none) {
+            return Optional.empty();
         }
+    }
+
+    private long askedMillis(EndedJob job) {
+        return directories.keepMillis(
+                job.getKeepMillis() > 0
+                        ? job.getKeepMillis()
+                        : read(KEEP, job.getJobId())
+                                .filter(text -> text.matches("\\d{1,18}"))
+                                .map(Long::parseLong)
+                                .orElse(0L));
     }
 
     /// {@return the jobs that have folders here, or only a note}
@@ -71,7 +80,8 @@ public record EndedFolders(Directories directories, OutputSpace space) {
         for (Path parent : parents()) {
             try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
                 for (Path folder : folders) {
-                    String name = folder.getFileName().toString().replace(NOTE, "");
+                    String name =
+                            folder.getFileName().toString().replace(KEEP, "").replace(USER, "");
                     if (name.matches("\\d{1,18}")) {
                         jobs.add(Long.parseLong(name));
                     }
@@ -91,55 +101,107 @@ public record EndedFolders(Directories directories, OutputSpace space) {
     ///
     /// @param ended jobs that nobody needs any more
     /// @param now epoch milliseconds
-    /// @return how many jobs' folders were deleted
-    public int prune(Collection<EndedJob> ended, long now) throws IOException {
-        return prune(ended, now, Files.getFileStore(directories.checkpoints()).getTotalSpace());
-    }
-
-    int prune(Collection<EndedJob> ended, long now, long diskBytes) throws IOException {
-        int deleted = 0;
-        List<Ended> kept = new ArrayList<>();
+    /// @param busy whether a job has a worker here, at the time of the call
+    /// @return how many results were deleted early
+    public int prune(
+            Collection<EndedJob> ended,
+            long now,
+            LongPredicate busy,
+            Function<Path, DiskSpace> disks)
+            throws IOException {
+        Set<Long> needed = jobs();
+        List<EndedJob> kept = new ArrayList<>();
         for (EndedJob job : ended) {
-            List<Path> folders =
-                    parents().stream()
-                            .map(parent -> parent.resolve(Long.toString(job.getJobId())))
-                            .filter(Files::isDirectory)
-                            .toList();
-            long endedAt = job.getEndedAtMillis();
-            for (Path folder : folders) {
-                endedAt = Math.max(endedAt, Files.getLastModifiedTime(folder).toMillis());
-            }
-            long asked = directories.keepMillis(keepMillis(job));
-            Ended one = new Ended(folders, endedAt, asked > 0);
-            if (now - endedAt > ClockSteps.SYSTEM.extend(asked > 0 ? asked : space.keepMillis())) {
-                if (one.delete()) {
-                    deleted += folders.isEmpty() ? 0 : 1;
-                    Files.deleteIfExists(note(directories, job.getJobId()));
+            if (!busy.test(job.getJobId())) {
+                needed.remove(job.getJobId());
+                EndedJob dated = job.toBuilder().setEndedAtMillis(endedAt(job, now)).build();
+                if (!expire(dated, now)) {
+                    kept.add(dated);
                 }
-            } else {
-                kept.add(one);
             }
         }
-        return deleted + makeRoom(kept, space.mostBytes(diskBytes));
+        needed.forEach(job -> note(USER, job).toFile().setLastModified(now));
+        // Either folder may be a mount of its own, with another size.
+        Map<FileStore, List<Path>> byDisk = new HashMap<>();
+        for (Path parent : parents()) {
+            byDisk.computeIfAbsent(Files.getFileStore(parent), _ -> new ArrayList<>()).add(parent);
+        }
+        int early = 0;
+        for (List<Path> parents : byDisk.values()) {
+            var cleanup = new Cleanup();
+            kept.forEach(job -> add(job, folders(parents, job), busy, cleanup));
+            DiskSpace disk = disks.apply(parents.getFirst());
+            early += cleanup.enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
+        }
+        return early;
     }
 
-    private static int makeRoom(List<Ended> kept, long mostBytes) throws IOException {
-        int deleted = 0;
-        long bytes = 0;
-        for (Ended one : kept) {
-            bytes += one.bytes();
+    private long endedAt(EndedJob job, long now) {
+        List<Path> folders = folders(parents(), job);
+        File note = note(USER, job.getJobId()).toFile();
+        long endedAt = job.getEndedAtMillis();
+        if (endedAt > 0) {
+            note.setLastModified(endedAt);
+        } else {
+            // A folder's own time may be that of the job's start.
+            endedAt = note.exists() ? note.lastModified() : Cleanup.changedAt(folders, now);
         }
-        kept.sort(Comparator.comparingLong(Ended::endedAt));
-        for (Ended oldest : kept) {
-            if (bytes <= mostBytes) {
-                break;
-            }
-            long its = oldest.promised() ? 0 : oldest.bytes();
-            if (its > 0 && oldest.delete()) {
-                bytes -= its;
-                deleted++;
+        for (Path folder : folders) {
+            endedAt = Math.max(endedAt, folder.toFile().lastModified());
+        }
+        return endedAt;
+    }
+
+    /// {@return whether the job's time is over}
+    private boolean expire(EndedJob job, long now) throws IOException {
+        long asked = askedMillis(job);
+        long keepMillis = asked > 0 ? asked : space.keepMillis();
+        if (!Cleanup.expired(job.getEndedAtMillis(), keepMillis, now)) {
+            return false;
+        }
+        String setting =
+                asked == 0
+                        ? "nodeOutputKeep"
+                        : asked == directories.maxKeepMillis()
+                                ? "nodeOutputKeepMax"
+                                : "keepOutputs";
+        if (delete(folders(parents(), job), Deletions.after(keepMillis, setting))) {
+            Files.deleteIfExists(note(KEEP, job.getJobId()));
+            Files.deleteIfExists(note(USER, job.getJobId()));
+        }
+        return true;
+    }
+
+    private void add(EndedJob job, List<Path> folders, LongPredicate busy, Cleanup cleanup) {
+        Kind kind = askedMillis(job) > 0 ? Kind.PINNED : Kind.RESULT;
+        for (Path folder : folders) {
+            // An empty folder is all that most jobs have of one of the two.
+            if (!Retention.entries(folder).isEmpty()) {
+                cleanup.add(
+                        new Cleanup.Target(
+                                List.of(folder),
+                                why -> !busy.test(job.getJobId()) && delete(List.of(folder), why)),
+                        read(USER, job.getJobId()).orElseGet(() -> Cleanup.owner(folder)),
+                        kind,
+                        job.getEndedAtMillis());
             }
         }
-        return deleted;
+    }
+
+    private static List<Path> folders(List<Path> parents, EndedJob job) {
+        return parents.stream()
+                .map(parent -> parent.resolve(Long.toString(job.getJobId())))
+                .filter(Files::isDirectory)
+                .toList();
+    }
+
+    private boolean delete(List<Path> folders, String why) {
+        boolean gone = true;
+        for (Path folder : folders) {
+            String what =
+                    folder.startsWith(directories.outputs()) ? "outputs" : "checkpoint folder";
+            gone &= directories.deletions().delete(folder, "the job's " + what, why);
+        }
+        return gone;
     }
 }

@@ -1,40 +1,35 @@
 package io.stoker.agent.workdir;
 
-import io.stoker.agent.logs.LogFile;
+import io.stoker.agent.cleanup.Cleanup;
+import io.stoker.agent.cleanup.Cleanup.Target;
+import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.logs.LogSpace;
-import io.stoker.agent.os.Trees;
-import io.stoker.model.edge.ClockSteps;
-import io.stoker.model.edge.FileTree;
+import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.edge.Eviction.Kind;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
 /// Deletes the files of workers that ended: of each after the time that its job asks for, or its
-/// node's; and the oldest earlier, when all of them take more of the disk than they may.
+/// node's; and some earlier, when all of them take more of the disk than they may.
 ///
 /// @param workers where the workers' directories are
 /// @param space how much may be kept, and for how long
 public record Retention(Path workers, LogSpace space) {
-
-    private record Ended(Path directory, long endedAt, long bytes) {}
+    private static final String ALL = "the worker's log and working directory";
 
     /// Deletes what is not kept any longer.
     ///
     /// @param now epoch milliseconds
-    /// @param inUse names of directories to leave alone
-    /// @return how many workers' files were deleted
-    public int prune(long now, Predicate<String> inUse) throws IOException {
-        return prune(now, inUse, Files.getFileStore(workers).getTotalSpace());
-    }
-
-    int prune(long now, Predicate<String> inUse, long diskBytes) throws IOException {
-        List<Ended> kept = new ArrayList<>();
-        int deleted = 0;
+    /// @param inUse names of directories to leave alone, at the time of the call
+    /// @return how many results were deleted early
+    public int prune(long now, Predicate<String> inUse, DiskSpace disk) throws IOException {
+        var cleanup = new Cleanup();
         try (var entries = Files.newDirectoryStream(workers)) {
             for (Path entry : entries) {
                 if (Files.isSymbolicLink(entry)) {
@@ -42,80 +37,93 @@ public record Retention(Path workers, LogSpace space) {
                     if (Files.notExists(entry)) {
                         Files.deleteIfExists(entry);
                     }
-                    continue;
-                }
-                if (inUse.test(entry.getFileName().toString())) {
-                    continue;
-                }
-                long endedAt;
-                try {
-                    endedAt = Files.getLastModifiedTime(entry).toMillis();
-                } catch (NoSuchFileException deletedMeanwhile) {
-                    continue;
-                }
-                if (now - endedAt > ClockSteps.SYSTEM.extend(keepMillis(entry))) {
-                    deleted += Trees.deleteIfPossible(entry) ? 1 : 0;
-                } else {
-                    kept.add(new Ended(entry, endedAt, bytes(entry)));
+                } else if (!inUse.test(entry.getFileName().toString())) {
+                    expireOrAdd(new WorkerDirectory(entry), now, cleanup);
                 }
             }
         }
-        long bytes = kept.stream().mapToLong(Ended::bytes).sum();
-        kept.sort(Comparator.comparingLong(Ended::endedAt));
-        // A `setup` may install gigabytes in each worker, which must not cost other jobs their
-        // logs.
-        for (int i = 0; i < kept.size() && bytes > space.allBytes(diskBytes); i++) {
-            Ended before = kept.get(i);
-            if (deleteEnvironments(new WorkerDirectory(before.directory()))) {
-                kept.set(
-                        i,
-                        new Ended(before.directory(), before.endedAt(), bytes(before.directory())));
-                bytes -= before.bytes() - kept.get(i).bytes();
+        return cleanup.enforce("nodeLogs", space.allBytes(disk.totalBytes()), disk);
+    }
+
+    private void expireOrAdd(WorkerDirectory worker, long now, Cleanup cleanup) {
+        var deletions = new Deletions(workers);
+        long endedAt = worker.path().toFile().lastModified();
+        if (worker.exitCode().isEmpty()) {
+            // It died with its machine, perhaps weeks after its directory last changed.
+            endedAt = Math.max(endedAt, Cleanup.changedAt(List.of(worker.path()), now));
+        }
+        long asked = worker.spec().map(WorkerDirectory.Spec::keepMillis).orElse(0L);
+        long keepMillis = asked > 0 ? asked : space.keepMillis();
+        if (Cleanup.expired(endedAt, keepMillis, now)) {
+            String why = Deletions.after(keepMillis, asked > 0 ? "keepLogs" : "nodeLogKeep");
+            deletions.delete(worker.path(), ALL, why);
+        } else {
+            add(worker, endedAt, cleanup);
+        }
+    }
+
+    /// Its parts go one by one, so that a large environment or result does not cost the log.
+    private void add(WorkerDirectory worker, long endedAt, Cleanup cleanup) {
+        String user = worker.user().orElseGet(() -> Cleanup.owner(worker.work()));
+        List<Path> parts = new ArrayList<>();
+        for (Path scratch : List.of(worker.temporary(), worker.container())) {
+            if (!entries(scratch).isEmpty()) {
+                parts.add(scratch);
+                Target target = part(worker, endedAt, scratch, List.of(), "temporary files");
+                cleanup.add(target, user, Kind.CACHE, endedAt);
             }
         }
-        for (Ended oldest : kept) {
-            if (bytes <= space.allBytes(diskBytes)) {
-                break;
-            }
-            if (Trees.deleteIfPossible(oldest.directory())) {
-                bytes -= oldest.bytes();
-                deleted++;
+        List<Path> inWork = entries(worker.work());
+        List<Path> environments =
+                inWork.stream()
+                        .filter(one -> !Files.isSymbolicLink(one) && isEnvironment(one))
+                        .toList();
+        for (Path one : environments) {
+            Target target = part(worker, endedAt, one, List.of(), "this Python environment");
+            cleanup.add(target, user, Kind.CACHE, endedAt);
+        }
+        parts.addAll(environments);
+        if (inWork.size() > environments.size()) {
+            parts.add(worker.work());
+            Target target =
+                    part(
+                            worker,
+                            endedAt,
+                            worker.work(),
+                            environments,
+                            "the worker's working directory");
+            cleanup.add(target, user, Kind.RESULT, endedAt);
+        }
+        cleanup.add(part(worker, endedAt, worker.path(), parts, ALL), user, Kind.RESULT, endedAt);
+    }
+
+    private Target part(
+            WorkerDirectory worker, long endedAt, Path folder, List<Path> except, String what) {
+        return new Target(
+                List.of(folder),
+                except,
+                why -> {
+                    boolean gone = new Deletions(workers).delete(folder, what, why);
+                    worker.path().toFile().setLastModified(endedAt);
+                    return gone;
+                });
+    }
+
+    static List<Path> entries(Path folder) {
+        List<Path> all = new ArrayList<>();
+        if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+            try (var entries = Files.newDirectoryStream(folder)) {
+                entries.forEach(all::add);
+            } catch (IOException | DirectoryIteratorException unreadable) {
+                // What cannot be read is not deleted early by itself.
             }
         }
-        return deleted;
+        return all;
     }
 
     /// {@return whether a folder is a virtual environment of Python, or one of conda}
     public static boolean isEnvironment(Path folder) {
         return Files.exists(folder.resolve("pyvenv.cfg"))
                 || Files.exists(folder.resolve("conda-meta"));
-    }
-
-    private static boolean deleteEnvironments(WorkerDirectory worker) {
-        Path ofSetup = worker.temporary().resolve(".setup");
-        boolean deleted = Files.exists(ofSetup) && Trees.deleteIfPossible(ofSetup);
-        try (var entries =
-                Files.newDirectoryStream(
-                        worker.work(), one -> !Files.isSymbolicLink(one) && isEnvironment(one))) {
-            for (Path environment : entries) {
-                deleted |= Trees.deleteIfPossible(environment);
-            }
-        } catch (IOException noFolder) {
-            // `delete-outputs` has removed it.
-        }
-        return deleted;
-    }
-
-    private long keepMillis(Path directory) {
-        return new WorkerDirectory(directory)
-                .spec()
-                .map(WorkerDirectory.Spec::keepMillis)
-                .filter(millis -> millis > 0)
-                .orElse(space.keepMillis());
-    }
-
-    private static long bytes(Path directory) throws IOException {
-        LogFile log = new LogFile(directory);
-        return log.bytes() + FileTree.bytes(directory) - log.text().toFile().length();
     }
 }

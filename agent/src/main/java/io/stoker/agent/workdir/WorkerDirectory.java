@@ -30,6 +30,7 @@ import java.util.function.Function;
 /// | `spec` | agent, before the start | boot id, memory limit, signal to save, where it starts |
 /// | `memory` | agent | its memory limit in MiB, once that was raised |
 /// | `account` | agent, before the start | the [Account] it runs as, unless that is the agent's |
+/// | `user` | agent, before the start | the job's user |
 /// | `device-access`, `mps` | agent | its devices and MPS daemon: see `agent.device` |
 /// | `pid` | shim | the shim's line of `/proc/self/stat` |
 /// | `starting` | agent, worker | whether the program is yet to run: see [StartMarker] |
@@ -221,6 +222,15 @@ public record WorkerDirectory(Path path) {
 
     public void account(Account account) throws IOException {
         account.write(path.resolve("account"));
+    }
+
+    /// {@return the job's user; empty in directories from before 0.5.0}
+    Optional<String> user() {
+        return read("user");
+    }
+
+    public void user(String name) throws IOException {
+        write(path.resolve("user"), name);
     }
 
     public Path progress() {

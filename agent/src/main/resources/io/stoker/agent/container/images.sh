@@ -3,9 +3,11 @@
 # container that lies on it; the link dangles once that container is deleted.
 
 in_use() { [ -n "$(find "$1/users" -mindepth 1 -xtype d -print -quit 2>/dev/null)" ]; }
-cached_kib() { cat "$_cache"/*/kib 2>/dev/null | awk '{ sum += $1 } END { printf "%.0f", sum }'; }
+sum() { awk '{ sum += $1 } END { printf "%.0f", sum }'; }
+cached_kib() { cat "$_cache"/*/kib 2>/dev/null | sum; }
+# fits KIB [FREED_KIB]
 fits() {
-  [ "$(cached_kib)" -le "$_limit_kib" ] && [ "$1" -lt "$(df -Pk "$_cache" | awk 'END { print $4 }')" ]
+  [ "$(($(cached_kib) - ${2:-0}))" -le "$_limit_kib" ] && [ "$(($1 - ${2:-0}))" -lt "$(df -Pk "$_cache" | awk 'END { print $4 }')" ]
 }
 
 # Makes room for KIB, at the cost of the images that were used longest ago.
@@ -13,8 +15,12 @@ reserve() {
   [ "$1" -le "$_limit_kib" ] ||
     fail "--container-image: '$_image' needs $(($1 / 1024)) MiB unpacked; raise this node's nodeImageCache of $((_limit_kib / 1024)) MiB"
   echo "$1" >"$_entry/kib" || exit 1
+  # No image is deleted for one that would not fit anyway.
+  _idle_kib=$(for _old in "$_cache"/*; do
+    [ "$_old" = "$_entry" ] || in_use "$_old" || cat "$_old/kib" 2>/dev/null
+  done | sum)
   # shellcheck disable=SC2045 # The names are checksums.
-  for _old in $(ls -tr "$_cache"); do
+  for _old in $(fits "$1" "$_idle_kib" && ls -tr "$_cache"); do
     fits "$1" && return
     (flock -n 7 && ! in_use "$_cache/$_old" && delete "$_cache/$_old") 7>"$_cache/.$_old"
   done

@@ -19,6 +19,11 @@ class ImageCacheTest {
 
         Files.write(busy.resolve("image"), new byte[2 << 20]);
         cache.prune();
+        assertThat(idle).as("the limit is out of reach").exists();
+
+        Files.write(busy.resolve("image"), new byte[600_000]);
+        Files.write(idle.resolve("image"), new byte[600_000]);
+        cache.prune();
         assertThat(busy).exists();
         assertThat(idle).doesNotExist();
     }

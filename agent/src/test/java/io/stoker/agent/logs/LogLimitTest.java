@@ -3,6 +3,7 @@ package io.stoker.agent.logs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.stoker.agent.os.Inode;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.ReadLines;
@@ -77,7 +78,7 @@ class LogLimitTest {
         assertThat(notes).hasSize(1);
         assertThat(notes.getFirst()).contains("MiB of output were dropped here");
         assertThat(lines).allMatch(line -> line.matches("line \\d{7}|stoker: .*"));
-        assertThat(log.bytes()).isLessThan(2 * MOST_BYTES);
+        assertThat(Inode.of(log.text()).orElseThrow().bytes()).isLessThan(2 * MOST_BYTES);
         assertThat(blocksOnDisk()).isLessThan(3 * MOST_BYTES);
     }
 

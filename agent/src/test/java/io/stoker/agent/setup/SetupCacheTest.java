@@ -170,15 +170,15 @@ class SetupCacheTest {
         long now = System.currentTimeMillis();
         for (int days : new int[] {50, 40, 20, 10}) {
             entries.add(worker("echo " + days).entry());
-            Files.write(entries.getLast().resolve("big"), new byte[1_000]);
+            Files.write(entries.getLast().resolve("big"), new byte[100_000]);
             entries.getLast().toFile().setLastModified(now - days * DAY_MILLIS);
         }
 
-        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 9_000), now, "1.1.0"::equals);
+        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 900_000), now, "1.1.0"::equals);
         assertThat(entries).map(Files::exists).containsExactly(true, false, true, true);
-        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 2_500), now, _ -> false);
+        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 250_000), now, _ -> false);
         assertThat(entries).map(Files::exists).containsExactly(true, false, false, true);
-        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 1), now, "4.1.0"::equals);
+        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 150_000), now, "4.1.0"::equals);
         assertThat(entries).map(Files::exists).containsExactly(false, false, false, true);
     }
 

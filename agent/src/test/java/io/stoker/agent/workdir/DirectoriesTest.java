@@ -2,6 +2,7 @@ package io.stoker.agent.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.protocol.proto.EndedJob;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,10 @@ class DirectoriesTest {
         Directories all = Directories.below(data, space, "");
         long endedAt = Files.getLastModifiedTime(Files.createDirectory(all.outputs(7))).toMillis();
         var jobs = List.of(EndedJob.newBuilder().setJobId(7).setKeepMillis(900 * DAY).build());
-        assertThat(new EndedFolders(all, space).prune(jobs, endedAt + 4 * DAY)).isZero();
-        assertThat(new EndedFolders(all, space).prune(jobs, endedAt + 6 * DAY)).isOne();
+        var folders = new EndedFolders(all, space);
+        folders.prune(jobs, endedAt + 4 * DAY, _ -> false, DiskSpace::of);
+        assertThat(folders.jobs()).hasSize(1);
+        folders.prune(jobs, endedAt + 6 * DAY, _ -> false, DiskSpace::of);
+        assertThat(folders.jobs()).isEmpty();
     }
 }

@@ -2,6 +2,8 @@ package io.stoker.agent.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.JobSpec;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.protocol.proto.EndedJob;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 class EndedFoldersTest {
     private static final long DAY = 24 * 3_600_000L;
     private static final long NOW = 100 * DAY;
+
+    private static final DiskSpace DISK = new DiskSpace(1L << 39, 1L << 40, 0, 0);
 
     @TempDir Path directory;
     private Directories directories;
@@ -51,9 +55,8 @@ class EndedFoldersTest {
         ended(6, 99, 0);
 
         EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
-        int deleted = folders.prune(ended, NOW, 1L << 40);
+        folders.prune(ended, NOW, _ -> false, _ -> DISK);
 
-        assertThat(deleted).isEqualTo(3);
         assertThat(folders.jobs()).as("6 was not named").containsExactly(1L, 3L, 6L);
         assertThat(directories.checkpoints().resolve("2")).doesNotExist();
     }
@@ -61,35 +64,67 @@ class EndedFoldersTest {
     @Test
     void makesRoomOfTheOldestThatNobodyAskedToKeep() throws IOException {
         List<EndedJob> ended = List.of(ended(1, 9, 30 * DAY), ended(2, 8, 0), ended(3, 7, 0));
-        OutputSpace space = new OutputSpace("", 30 * DAY, 2_500_000);
+        OutputSpace space = new OutputSpace("", 30 * DAY, 2_100_000);
 
         EndedFolders folders = new EndedFolders(directories, space);
-        folders.prune(ended, NOW, 1L << 40);
+        folders.prune(ended, NOW, _ -> false, _ -> DISK);
 
         assertThat(folders.jobs()).containsExactly(1L, 3L);
     }
 
     @Test
+    void deletesNothingForALimitOutOfReachUntilTheDiskLacksRoom() throws IOException {
+        List<EndedJob> ended = List.of(ended(1, 9, 30 * DAY), ended(2, 8, 0));
+        var folders = new EndedFolders(directories, new OutputSpace("", 30 * DAY, 900_000));
+
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> DISK)).isZero();
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> new DiskSpace(0, 1L << 40, 0, 0)))
+                .isEqualTo(2);
+
+        assertThat(folders.jobs()).containsExactly(1L);
+        assertThat(
+                        directories
+                                .deletions()
+                                .explain(directories.outputs(2).resolve("0"))
+                                .orElseThrow())
+                .contains("the job's outputs", "nodeOutputLimit");
+    }
+
+    @Test
+    void aLongJobThatTheControllerHasForgottenEndedWhenItWasLastNeeded() throws IOException {
+        List<EndedJob> forgotten = List.of(ended(1, 0, 0));
+        EndedFolders.note(directories, 1, JobSpec.named("long"));
+        var folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        folders.prune(List.of(), NOW, _ -> false, _ -> DISK);
+
+        folders.prune(forgotten, NOW + 29 * DAY, _ -> false, _ -> DISK);
+        assertThat(directories.outputs(1)).exists();
+
+        folders.prune(forgotten, NOW + 31 * DAY, _ -> false, _ -> DISK);
+        assertThat(folders.jobs()).isEmpty();
+    }
+
+    @Test
     void remembersWhatAJobAskedForWhenTheControllerHasForgottenIt() throws IOException {
-        EndedFolders.keep(directories, 1, 90 * DAY);
+        Files.writeString(directories.checkpoints().resolve(".keep-1"), "" + 90 * DAY);
         EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
 
-        folders.prune(List.of(ended(1, 0, 0)), NOW, 1L << 40);
+        folders.prune(List.of(ended(1, 0, 0)), NOW, _ -> false, _ -> DISK);
         assertThat(folders.jobs()).containsExactly(1L);
 
-        folders.prune(List.of(ended(1, 0, 0)), NOW + 31 * DAY, 1L << 40);
+        folders.prune(List.of(ended(1, 0, 0)), NOW + 31 * DAY, _ -> false, _ -> DISK);
         assertThat(folders.jobs()).isEmpty();
         assertThat(directories.checkpoints()).isEmptyDirectory();
     }
 
     @Test
     void forgetsWhatAJobAskedForWhenNothingOfItIsLeft() throws IOException {
-        EndedFolders.keep(directories, 1, DAY);
+        Files.writeString(directories.checkpoints().resolve(".keep-1"), "" + DAY);
         EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
         assertThat(folders.jobs()).containsExactly(1L);
 
         EndedJob job = EndedJob.newBuilder().setJobId(1).setEndedAtMillis(NOW - 2 * DAY).build();
-        assertThat(folders.prune(List.of(job), NOW, 1L << 40)).isZero();
+        assertThat(folders.prune(List.of(job), NOW, _ -> false, _ -> DISK)).isZero();
         assertThat(folders.jobs()).isEmpty();
     }
 
@@ -99,7 +134,7 @@ class EndedFoldersTest {
         EndedJob old = ended(1, 99, 0);
         OutputSpace space = new OutputSpace(shared.outputs().toString(), DAY, 0);
 
-        new EndedFolders(shared, space).prune(List.of(old), NOW, 1L << 40);
+        new EndedFolders(shared, space).prune(List.of(old), NOW, _ -> false, _ -> DISK);
 
         assertThat(shared.outputs().resolve("1/file")).exists();
         assertThat(shared.checkpoints().resolve("1")).doesNotExist();

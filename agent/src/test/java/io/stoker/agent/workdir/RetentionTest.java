@@ -2,6 +2,13 @@ package io.stoker.agent.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.Timeline.Fork;
+import io.stoker.protocol.proto.ReadLines;
+import io.stoker.agent.logs.LogLineReads;
+import io.stoker.agent.cleanup.Deletions;
+import java.io.RandomAccessFile;
+import org.junit.jupiter.api.BeforeEach;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.logs.LogSpace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +22,27 @@ class RetentionTest {
     private static final long DAY = 24 * 3_600_000L;
     private static final long NOW = 100 * DAY;
 
-    @TempDir Path workers;
+    private static final DiskSpace DISK = new DiskSpace(1L << 39, 1L << 40, 0, 0);
+
+    private Path workers;
+
+    @BeforeEach
+    void create(@TempDir Path data) throws IOException {
+        workers = Files.createDirectory(data.resolve("workers"));
+    }
+
+    private Path result(String worker, String user, int bytes) throws IOException {
+        worker(worker, 0, 0);
+        var directory = new WorkerDirectory(workers.resolve(worker));
+        directory.user(user);
+        Files.writeString(directory.log(), "loss 0.1");
+        return Files.write(directory.work().resolve("model"), new byte[bytes]);
+    }
+
+    private int prune(long limitBytes) throws IOException {
+        return new Retention(workers, new LogSpace(1 << 20, 14 * DAY, limitBytes))
+                .prune(System.currentTimeMillis(), _ -> false, DISK);
+    }
 
     private void worker(String name, long endedDaysAgo, long keepMillis) throws IOException {
         WorkerDirectory worker = new WorkerDirectory(workers.resolve(name));
@@ -39,9 +66,9 @@ class RetentionTest {
         worker("old-but-running", 15, 0);
         Retention retention = new Retention(workers, LogSpace.DEFAULT);
 
-        int deleted = retention.prune(NOW, "old-but-running"::equals, 1L << 40);
+        int early = retention.prune(NOW, "old-but-running"::equals, DISK);
 
-        assertThat(deleted).isEqualTo(2);
+        assertThat(early).isZero();
         assertThat(left()).containsExactly("new", "old-but-running", "old-but-wanted");
     }
 
@@ -52,9 +79,77 @@ class RetentionTest {
         worker("c", 1, 0);
         Retention retention = new Retention(workers, new LogSpace(1 << 20, 14 * DAY, 2_250_000));
 
-        retention.prune(NOW, _ -> false, 1L << 40);
+        retention.prune(NOW, _ -> false, DISK);
 
         assertThat(left()).containsExactly("b", "c");
+    }
+
+    @Test
+    void holesAndFurtherLinksTakeNoRoom() throws IOException {
+        Path model = result("1.1.0", "ada", 1_000_000);
+        Path other = result("2.2.0", "bob", 0);
+        try (var sparse = new RandomAccessFile(other.toFile(), "rw")) {
+            sparse.setLength(1L << 36);
+        }
+        for (int i = 0; i < 3; i++) {
+            Files.createLink(other.resolveSibling("link" + i), model);
+        }
+        Path dataSet = Files.write(workers.resolveSibling("data"), new byte[3_000_000]);
+        Files.createLink(other.resolveSibling("data"), dataSet);
+
+        assertThat(prune(1_500_000)).isZero();
+        assertThat(prune(500_000)).as("both hold the model").isEqualTo(2);
+    }
+
+    @Test
+    void countsAFileWhoseNameIsNoText() throws Exception {
+        Path work = result("1.1.0", "ada", 0).getParent();
+        new ProcessBuilder("sh", "-c", "head -c 2000000 /dev/zero >\"$(printf 'a+%%\\377')\"")
+                .directory(work.toFile())
+                .start()
+                .waitFor();
+
+        assertThat(prune(1_000_000)).isOne();
+    }
+
+    @Test
+    void theLargestUserLosesAResultButNotItsLogAndLearnsWhy() throws IOException {
+        Path small = result("1.1.0", "ada", 1_000_000);
+        Path large = result("2.2.0", "bob", 1_500_000);
+
+        assertThat(prune(2 << 20)).isOne();
+
+        assertThat(small).exists();
+        assertThat(workers.resolve("2.2.0/stdout.log")).hasContent("loss 0.1");
+        assertThat(new Deletions(workers).explain(large).orElseThrow())
+                .matches(
+                        "the node deleted the worker's working directory at 20.*Z, early, .* nodeLogs allows 2 MiB");
+    }
+
+    @Test
+    void aDeletedLogIsExplainedUntilItsNumberIsGivenOutAgain() throws IOException {
+        worker("7.3.0", 15, 0);
+        new Retention(workers, LogSpace.DEFAULT).prune(NOW, _ -> false, DISK);
+        var reads = new LogLineReads(workers, _ -> true);
+        ReadLines question = ReadLines.newBuilder().setJobId(7).setEpoch(3).build();
+
+        new Deletions(workers).forget(new Fork(8, 4));
+        assertThat(reads.read(question).getKnown()).isFalse();
+        assertThat(reads.read(question).getDeleted())
+                .endsWith("because nodeLogKeep keeps such files for 14d");
+
+        new Deletions(workers).forget(new Fork(7, 3));
+        assertThat(reads.read(question).getDeleted()).isEmpty();
+    }
+
+    @Test
+    void aWorkerThatDiedWithItsMachineEndedAtItsLastWrite() throws IOException {
+        worker("1.1.0", 20, 0);
+        workers.resolve("1.1.0/stdout.log").toFile().setLastModified(NOW - DAY);
+
+        new Retention(workers, LogSpace.DEFAULT).prune(NOW, _ -> false, DISK);
+
+        assertThat(left()).containsExactly("1.1.0");
     }
 
     @Test
@@ -63,7 +158,8 @@ class RetentionTest {
         Files.write(environment.resolve("pyvenv.cfg"), new byte[3_000_000]);
         Path model = Files.writeString(environment.resolveSibling("model"), "kept");
 
-        new Retention(workers, new LogSpace(1 << 20, 14 * DAY, 2_250_000)).prune(0, _ -> false);
+        new Retention(workers, new LogSpace(1 << 20, 14 * DAY, 2_250_000))
+                .prune(0, _ -> false, DISK);
 
         assertThat(environment).doesNotExist();
         assertThat(model).exists();

@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Timestamp;
 import io.stoker.api.schema.Values;
@@ -10,7 +11,14 @@ import org.jspecify.annotations.Nullable;
 public record OutputListing(
         String node,
         @Doc("by name; at most 1,000") List<Entry> items,
-        @Doc("whether the directory has more") boolean more) {
+        @Doc("whether the directory has more") boolean more,
+        @Doc("when and why the node deleted files that would be listed here") @Omitted
+                @Nullable String deleted) {
+
+    public OutputListing(String node, List<Entry> items, boolean more) {
+        this(node, items, more, null);
+    }
+
     public record Entry(
             String name,
             @Values({"file", "folder", "other"}) String type,

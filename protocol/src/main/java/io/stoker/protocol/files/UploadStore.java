@@ -1,5 +1,8 @@
 package io.stoker.protocol.files;
 
+import io.stoker.model.edge.Eviction.Kind;
+import io.stoker.model.edge.Eviction.Item;
+import io.stoker.model.edge.Eviction;
 import io.stoker.model.edge.ClockSteps;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Sha256;
@@ -177,7 +180,7 @@ public final class UploadStore {
             sweep(KEEP_MILLIS);
         }
         if (shortage(folder, bytes).isPresent()) {
-            sweep(MIN_KEEP_MILLIS);
+            makeRoom(folder, bytes);
             Optional<String> shortage = shortage(folder, bytes);
             if (shortage.isPresent()) {
                 throw new IOException(
@@ -199,13 +202,74 @@ public final class UploadStore {
         return chunksWritten.get();
     }
 
+    private void makeRoom(Path folder, long bytes) throws IOException {
+        sweep(KEEP_MILLIS, MIN_KEEP_MILLIS);
+        long own = usedBytes.getOrDefault(folder, 0L) + bytes;
+        // Other users' uploads gain nothing against the limit of this one.
+        evict(List.of(folder), own - limits.userBytes(), 0);
+        if (usedBytes.getOrDefault(folder, 0L) + bytes <= limits.userBytes()) {
+            long lackingBytes = Math.max(0, MIN_FREE_BYTES - root.toFile().getUsableSpace());
+            long excessBytes = allBytes() + bytes - limits.storeBytes();
+            evict(files(root), Math.max(excessBytes, lackingBytes), lackingBytes);
+        }
+    }
+
+    private void evict(List<Path> folders, long excessBytes, long lackingBytes) throws IOException {
+        if (excessBytes <= 0 || needed.get().isEmpty()) {
+            return;
+        }
+        List<Item<Path>> uploads = uploads(folders);
+        long limitBytes = Eviction.bytes(uploads) - excessBytes;
+        List<Item<Path>> chosen = Eviction.choose(uploads, limitBytes, lackingBytes);
+        for (Item<Path> one : chosen) {
+            Files.deleteIfExists(one.subject());
+            System.getLogger(UploadStore.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "deleted the unused upload %s early, to make room for a new one"
+                                    .formatted(one.subject()));
+        }
+        if (!chosen.isEmpty()) {
+            sweep(KEEP_MILLIS, MIN_KEEP_MILLIS);
+        }
+    }
+
+    /// A sweep has just touched the uploads that are needed.
+    private List<Item<Path>> uploads(List<Path> folders) throws IOException {
+        long before = System.currentTimeMillis() - ClockSteps.SYSTEM.extend(MIN_KEEP_MILLIS);
+        List<Item<Path>> uploads = new ArrayList<>();
+        for (Path folder : folders) {
+            Map<Path, Long> sizes = new HashMap<>();
+            files(folder).forEach(file -> sizes.put(file, bytes(file)));
+            for (Path file : sizes.keySet()) {
+                if (file.toString().endsWith(LIST)) {
+                    Map<Path, Long> blocks = new HashMap<>(Map.of(file, bytes(file)));
+                    chunks(file).forEach(chunk -> blocks.put(chunk, sizes.getOrDefault(chunk, 0L)));
+                    long usedAt = file.toFile().lastModified();
+                    Kind kind = usedAt > before ? Kind.PINNED : Kind.CACHE;
+                    uploads.add(new Item<>(file, folder.toString(), kind, usedAt, blocks));
+                }
+            }
+            sizes.keySet().removeIf(file -> pins.stream().noneMatch(one -> one.contains(file)));
+            uploads.add(new Item<>(folder, folder.toString(), Kind.PINNED, 0, sizes));
+        }
+        return uploads;
+    }
+
+    private long allBytes() {
+        return usedBytes.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private static long bytes(Path file) {
+        return Math.max(BLOCK_BYTES, file.toFile().length());
+    }
+
     private Optional<String> shortage(Path folder, long bytes) {
         if (usedBytes.getOrDefault(folder, 0L) + bytes > limits.userBytes()) {
             return Optional.of(
                     "the uploads of one user may take %d MiB".formatted(limits.userBytes() >> 20));
         }
-        if (usedBytes.values().stream().mapToLong(Long::longValue).sum() + bytes
-                > limits.storeBytes()) {
+        if (allBytes() + bytes > limits.storeBytes()) {
             return Optional.of(
                     "all uploads together may take %d MiB".formatted(limits.storeBytes() >> 20));
         }
@@ -217,7 +281,12 @@ public final class UploadStore {
 
     /// Deletes the uploads that nothing has needed for `keepMillis`, and chunks that belong to
     /// none.
-    public synchronized void sweep(long keepMillis) throws IOException {
+    public void sweep(long keepMillis) throws IOException {
+        sweep(keepMillis, keepMillis);
+    }
+
+    /// @param chunkMillis how long a chunk of no upload stays
+    private synchronized void sweep(long keepMillis, long chunkMillis) throws IOException {
         List<Path> folders = files(root);
         if (folders.isEmpty()) {
             return;
@@ -231,9 +300,10 @@ public final class UploadStore {
         }
         long now = System.currentTimeMillis();
         long before = known.isPresent() ? now - ClockSteps.SYSTEM.extend(keepMillis) : 0;
+        long chunksBefore = known.isPresent() ? now - ClockSteps.SYSTEM.extend(chunkMillis) : 0;
         for (Path folder : folders) {
             List<Path> files = files(folder);
-            long bytes = sweep(files, stay, before);
+            long bytes = sweep(files, stay, before, chunksBefore);
             for (var chunk : writing.entrySet()) {
                 if (chunk.getKey().startsWith(folder) && !files.contains(chunk.getKey())) {
                     bytes += chunk.getValue();
@@ -244,7 +314,8 @@ public final class UploadStore {
         counted = true;
     }
 
-    private static long sweep(List<Path> files, Set<Path> stay, long before) throws IOException {
+    private static long sweep(List<Path> files, Set<Path> stay, long before, long chunksBefore)
+            throws IOException {
         for (Path file : files) {
             if (file.toString().endsWith(LIST)
                     && (stay.contains(file) || file.toFile().lastModified() > before)) {
@@ -259,8 +330,8 @@ public final class UploadStore {
                         .sorted(Comparator.comparing(one -> !one.toString().endsWith(LIST)))
                         .toList()) {
             // A recent chunk of no upload lets a broken transfer resume.
-            if (stay.contains(file) || file.toFile().lastModified() > before) {
-                bytes += Math.max(BLOCK_BYTES, file.toFile().length());
+            if (stay.contains(file) || file.toFile().lastModified() > chunksBefore) {
+                bytes += bytes(file);
             } else {
                 Files.deleteIfExists(file);
             }

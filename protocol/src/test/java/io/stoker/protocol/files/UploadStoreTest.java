@@ -158,6 +158,27 @@ class UploadStoreTest {
     }
 
     @Test
+    void aUserAtHerLimitLosesOnlyHerOwnOldestUpload() throws IOException {
+        UploadStore store = store();
+        List<UploadStore.Key> keys =
+                List.of(
+                        send(store, "bob", random(1, 2)).key(),
+                        send(store, "ada", random(2, 7)).key(),
+                        send(store, "ada", random(3, 7)).key());
+        long old = System.currentTimeMillis() - 3 * UploadStore.MIN_KEEP_MILLIS;
+        for (Path file : files()) {
+            file.toFile().setLastModified(old);
+        }
+        store.list(keys.getLast()).toFile().setLastModified(old + UploadStore.MIN_KEEP_MILLIS);
+
+        send(store, "ada", random(4, 4));
+
+        assertThat(keys)
+                .map(key -> !store.filesOf(key).isEmpty())
+                .containsExactly(true, false, true);
+    }
+
+    @Test
     void chunksThatAreStillBeingWrittenCountAfterASweep() throws IOException {
         UploadStore store = store();
         Path own = Files.createDirectory(folder.resolve("ada"));

@@ -438,7 +438,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private void folders(List<Long> jobs) {
         if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED && shell.views().ready()) {
             var ended = EndedJobs.newBuilder().addAllJobs(Unneeded.among(jobs, shell.views()));
-            send(ToAgent.newBuilder().setEndedJobs(ended).build());
+            send(
+                    ToAgent.newBuilder()
+                            .setEndedJobs(ended.setNowMillis(System.currentTimeMillis()))
+                            .build());
         }
     }
 

@@ -105,7 +105,8 @@ final class LogQuestions implements NodeLogs {
                                         m.getKnown(),
                                         m.getOffset(),
                                         m.getSize(),
-                                        m.getData().toByteArray())));
+                                        m.getData().toByteArray(),
+                                        m.getDeleted())));
     }
 
     void answered(LogLines m) {
@@ -118,7 +119,8 @@ final class LogQuestions implements NodeLogs {
                                         m.getNextOffset(),
                                         m.getReachedAt(),
                                         m.getMore(),
-                                        m.getProblem())));
+                                        m.getProblem(),
+                                        m.getDeleted())));
     }
 
     private static WorkerLines.Line line(LogLines.Line m) {

@@ -59,7 +59,12 @@ final class NodeNews {
         }
         stalled(id, new Views.Stall(message.getPauseMillis(), message.getDiskStallMillis()));
         if (message.getDiskTotalBytes() > 0) {
-            shell.viewStore().disk(id, message.getDiskFreeBytes(), message.getDiskTotalBytes());
+            shell.viewStore()
+                    .disk(
+                            id,
+                            message.getDiskFreeBytes(),
+                            message.getDiskTotalBytes(),
+                            message.getDeletedEarlyAt());
         }
         if (message.hasHealth()) {
             int gpus = shell.views().node(id).map(node -> node.spec().gpus().size()).orElse(0);

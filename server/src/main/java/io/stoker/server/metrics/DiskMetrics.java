@@ -32,6 +32,21 @@ final class DiskMetrics {
                                     "controller"));
                 })
                 .register(registry);
+        GaugeWithCallback.builder()
+                .name("stoker_early_deletion_timestamp_seconds")
+                .help(
+                        "When a node last deleted logs, outputs or checkpoints before their time; only for nodes that did")
+                .labelNames("node")
+                .callback(gauge ->
+                        views.nodes()
+                                .forEach(node ->
+                                        views.disk(node.id())
+                                                .filter(disk -> disk.deletedEarlyAt() > 0)
+                                                .ifPresent(disk ->
+                                                        gauge.call(
+                                                                disk.deletedEarlyAt() / 1e3,
+                                                                node.spec().name()))))
+                .register(registry);
     }
 
     void watch(Path directory) {

@@ -90,7 +90,12 @@ public interface Controller extends JobSignals {
     /// @param known false when the node has no such log
     /// @param offset where the data begins
     /// @param size of the whole log now, in bytes
-    record LogPiece(boolean known, long offset, long size, byte[] data) {}
+    /// @param deleted when and why the node deleted the log; empty if it has not
+    record LogPiece(boolean known, long offset, long size, byte[] data, String deleted) {
+        public LogPiece(boolean known, long offset, long size, byte[] data) {
+            this(known, offset, size, data, "");
+        }
+    }
 
     /// The journal in numbers.
     ///

@@ -10,13 +10,25 @@ import java.util.List;
 /// @param reachedAt when what stands before it was written, epoch milliseconds
 /// @param more whether there is more to read at once
 /// @param problem why lines may be missing, empty when none are
+/// @param deleted when and why the node deleted the log; empty if it has not
 public record WorkerLines(
         boolean known,
         List<Line> lines,
         long nextOffset,
         long reachedAt,
         boolean more,
-        String problem) {
+        String problem,
+        String deleted) {
+
+    public WorkerLines(
+            boolean known,
+            List<Line> lines,
+            long nextOffset,
+            long reachedAt,
+            boolean more,
+            String problem) {
+        this(known, lines, nextOffset, reachedAt, more, problem, "");
+    }
 
     public WorkerLines {
         lines = List.copyOf(lines);

@@ -17,16 +17,19 @@ final class NodeTelemetry {
     private long[] values = new long[0];
     private long diskFreeBytes;
     private long diskTotalBytes;
+    private long deletedEarlyAt;
 
-    synchronized void disk(long freeBytes, long totalBytes) {
+    synchronized void disk(long freeBytes, long totalBytes, long deletedAt) {
         diskFreeBytes = Math.clamp(freeBytes, 0, totalBytes);
         diskTotalBytes = totalBytes;
+        // An agent that has restarted reports 0.
+        deletedEarlyAt = deletedAt > 0 ? deletedAt : deletedEarlyAt;
     }
 
     synchronized Optional<Views.Disk> disk() {
         return diskTotalBytes == 0
                 ? Optional.empty()
-                : Optional.of(new Views.Disk(diskFreeBytes, diskTotalBytes));
+                : Optional.of(new Views.Disk(diskFreeBytes, diskTotalBytes, deletedEarlyAt));
     }
 
     synchronized void set(List<GpuReading> readings) {

@@ -526,8 +526,10 @@ public final class ViewStore implements Views {
         return shown.featureLevel;
     }
 
-    public void disk(int nodeId, long freeBytes, long totalBytes) {
-        telemetry.computeIfAbsent(nodeId, _ -> new NodeTelemetry()).disk(freeBytes, totalBytes);
+    public void disk(int nodeId, long freeBytes, long totalBytes, long deletedEarlyAt) {
+        telemetry
+                .computeIfAbsent(nodeId, _ -> new NodeTelemetry())
+                .disk(freeBytes, totalBytes, deletedEarlyAt);
     }
 
     @Override

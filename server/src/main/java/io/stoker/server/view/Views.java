@@ -430,7 +430,9 @@ public interface Views {
             long eccUncorrected) {}
 
     /// The disk of an agent's directory.
-    record Disk(long freeBytes, long totalBytes) {}
+    ///
+    /// @param deletedEarlyAt when a result was last deleted there before its time, 0 for never
+    record Disk(long freeBytes, long totalBytes, long deletedEarlyAt) {}
 
     /// {@return what the node's agent last reported to this controller}
     default Optional<Disk> disk(int nodeId) {

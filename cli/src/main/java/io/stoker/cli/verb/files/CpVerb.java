@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.protocol.files.FolderEntry;
 import io.stoker.api.array.TaskSummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
@@ -91,8 +92,10 @@ public final class CpVerb extends NamedVerb {
         if (copied.files() == 0 && source[1].isEmpty()) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "job %s has written no file to $STOKER_OUTPUT_DIR or its own directory; what it wrote to a `workdir` of the node stays there"
-                            .formatted(source[0]));
+                    copied.deleted()
+                            ? "no file of job %s is left".formatted(source[0])
+                            : "job %s has written no file to $STOKER_OUTPUT_DIR or its own directory; what it wrote to a `workdir` of the node stays there"
+                                    .formatted(source[0]));
         }
         session.say(
                 "Copied %s (%s) to %s."
@@ -108,7 +111,7 @@ public final class CpVerb extends NamedVerb {
         copy(client, new String[] {job, ""}, Query.NONE.with("path", ""), folder, true, session);
     }
 
-    private record Copied(long files, long bytes, Path target) {}
+    private record Copied(long files, long bytes, Path target, boolean deleted) {}
 
     /// Each task that has run gets the folder of its index. One that fails does not end the others.
     private static int copyTasks(
@@ -168,10 +171,19 @@ public final class CpVerb extends NamedVerb {
                                     FileRights.OWN)
                             .unpack(target);
             totals.notes().forEach(session::say);
-            ChunkSender.expect(frames, Frames.Type.EXIT).words().stream()
+            List<String> missing = ChunkSender.expect(frames, Frames.Type.EXIT).words();
+            missing.stream()
                     .filter(path -> !path.isEmpty())
-                    .forEach(path -> session.say(skipped(path)));
-            return new Copied(totals.files(), totals.bytes(), target);
+                    .forEach(path ->
+                            session.say(
+                                    FolderEntry.deletionIn(path)
+                                            .map(why -> "note: " + why)
+                                            .orElseGet(() -> skipped(path))));
+            return new Copied(
+                    totals.files(),
+                    totals.bytes(),
+                    target,
+                    missing.stream().anyMatch(one -> FolderEntry.deletionIn(one).isPresent()));
         } catch (IOException failed) {
             throw new CliFailure(
                     ExitCode.FAILURE,

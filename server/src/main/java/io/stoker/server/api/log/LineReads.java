@@ -114,6 +114,8 @@ final class LineReads {
             lines.put(worker.allocation().rank(), answer);
             if (!answer.problem().isEmpty()) {
                 missing.put(worker, new Missing("unavailable", answer.problem()));
+            } else if (!answer.deleted().isEmpty()) {
+                missing.put(worker, new Missing("no_log", answer.deleted()));
             } else if (!answer.known() && !(ranks.replaceable() && worker.startedAt() == 0)) {
                 missing.put(worker, new Missing("no_log", "its node has no log of it"));
             }
@@ -156,6 +158,9 @@ final class LineReads {
             WorkerLines lines = answer.get(left, TimeUnit.NANOSECONDS);
             if (lines.known()) {
                 remembered.keep(question, lines);
+                return lines;
+            }
+            if (!lines.deleted().isEmpty()) {
                 return lines;
             }
             problem = lines.problem();

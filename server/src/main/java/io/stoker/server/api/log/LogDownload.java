@@ -42,11 +42,15 @@ record LogDownload(Controller controller) {
             heads.put(worker.allocation(), read(job, attempt, worker.allocation(), 0, 1));
         }
         if (heads.values().stream().noneMatch(head -> head.join().known())) {
+            String why =
+                    heads.values().stream()
+                            .map(head -> head.join().deleted())
+                            .filter(one -> !one.isEmpty())
+                            .findFirst()
+                            .orElse("its log was deleted, or its nodes do not answer");
             throw new ProblemException(
                     Problem.of(
-                            ProblemCode.WORKER_UNREACHABLE,
-                            "job %d: its log was deleted, or its nodes do not answer"
-                                    .formatted(job.id())));
+                            ProblemCode.WORKER_UNREACHABLE, "job %d: %s".formatted(job.id(), why)));
         }
         String name =
                 "job-%d-attempt-%d%s.log"
@@ -64,10 +68,7 @@ record LogDownload(Controller controller) {
                         Allocation worker = head.getKey();
                         LogPiece first = head.getValue().join();
                         if (heads.size() > 1) {
-                            note(
-                                    out,
-                                    ranks.name(worker.rank())
-                                            + (first.known() ? "" : ": not available"));
+                            note(out, ranks.name(worker.rank()) + absence(first));
                         }
                         copy(
                                 offset -> read(job, attempt, worker, offset, PIECE_BYTES),
@@ -75,6 +76,12 @@ record LogDownload(Controller controller) {
                                 out);
                     }
                 });
+    }
+
+    private static String absence(LogPiece first) {
+        return first.known()
+                ? ""
+                : ": " + (first.deleted().isEmpty() ? "not available" : first.deleted());
     }
 
     private CompletableFuture<LogPiece> read(

@@ -163,8 +163,11 @@ final class LogReads {
         try {
             LogPiece piece = asked.piece().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             if (!piece.known()) {
-                return new Piece(
-                        rank, nodeId, false, 0, 0, 0, "", "the node has no log of this rank");
+                String why =
+                        piece.deleted().isEmpty()
+                                ? "the node has no log of this rank"
+                                : piece.deleted();
+                return new Piece(rank, nodeId, false, 0, 0, 0, "", why);
             }
             byte[] data = piece.data();
             int from = tail.isPresent() ? startOfTail(data, tail.get()) : 0;

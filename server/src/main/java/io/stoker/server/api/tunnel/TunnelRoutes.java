@@ -267,9 +267,10 @@ public final class TunnelRoutes implements ResourceApi {
 
     private Reply list(Request request) {
         TunnelRequest target = target(request, LIST);
+        List<String> words = answer(target, LIST_SECONDS).words();
         List<OutputListing.Entry> entries =
-                answer(target, LIST_SECONDS).words().stream()
-                        .filter(word -> !word.isEmpty())
+                words.stream()
+                        .filter(word -> !word.isEmpty() && FolderEntry.deletionIn(word).isEmpty())
                         .map(FolderEntry::parse)
                         .map(one ->
                                 new OutputListing.Entry(
@@ -282,7 +283,8 @@ public final class TunnelRoutes implements ResourceApi {
                 new OutputListing(
                         Names.node(controller.views(), target.nodeId()),
                         entries.stream().limit(FolderEntry.MAX_LISTED).toList(),
-                        entries.size() > FolderEntry.MAX_LISTED));
+                        entries.size() > FolderEntry.MAX_LISTED,
+                        words.stream().findFirst().flatMap(FolderEntry::deletionIn).orElse(null)));
     }
 
     private Reply download(Request request) {
