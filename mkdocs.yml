@@ -1,4 +1,4 @@
-# The manual as a searchable site. tests/system/manual.sh builds it.
+# The manual as a searchable site. tests/system/manual/build.sh builds it.
 site_name: Stoker
 site_dir: target/manual
 strict: true

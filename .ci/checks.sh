@@ -1,27 +1,41 @@
 # shellcheck shell=bash disable=SC2154 # ./verify and .ci/steps.sh set the variables.
-# Chooses and runs the checks of ./verify. $mode is quick, full, or remainder: what full adds to quick.
+# Chooses and runs the checks of ./verify. $mode is checks, quick, full, or remainder: what full adds to the first two.
 
 # Checks that start servers and wait for them, and checks that only compute.
 waiting=() computing=()
 
-# Starts a module's tests, Slurm's recorded calls, a page of the docs, or the linters: start_check NAME NICENESS
+# Starts a module's tests or golden files, a linter, the manual's build, a page of it, or Slurm's recorded calls:
+# start_check NAME NICENESS
 start_check() {
-  local command=(.ci/junit "$1" "--$mode")
+  local command=(.ci/junit "$1" "--$mode") before=() classes
   # Agents check that a gang's port is free, and pages of the docs bind such ports.
   local ports=(flock -so target/gang-ports.lock)
   case $1 in
-    lint)
+    lint:*)
       command=(.ci/lint)
       [[ $install = yes ]] || command+=(--no-install)
+      command+=("${1#*:}")
       ;;
-    slurm-calls) command=("${ports[@]}" python3 -B tests/system/slurm/compare.py stoker) ;;
+    golden:*)
+      mapfile -t classes < <(golden_tests | sed -n "s|^${1#*:}/.*/\(.*\)\.java\$|\1|p")
+      command=(.ci/junit "${1#*:}" "${classes[@]}")
+      ;;
+    rules:design) command=(.ci/junit rules --tags '!seeded') ;;
+    manual) command=(tests/system/manual/build.sh) ;;
+    slurm-calls) before=("${ports[@]}") command=(python3 -B tests/system/slurm/compare.py stoker) ;;
     *.md) command=(docs/check/page "$1") ;;
-    dist) command=(bash -c '.ci/build --caches && exec "$@"' - "${ports[@]}" "${command[@]}") ;;
-    agent | bench) command=("${ports[@]}" "${command[@]}") ;;
+    dist) before=(bash -c '.ci/build --caches && exec "$@"' - "${ports[@]}") ;;
+    agent | bench) before=("${ports[@]}") ;;
     # It gets little CPU until the servers' tests end, so a test's timeout would measure those.
     chaos) command+=(-Djunit.jupiter.execution.timeout.mode=disabled) ;;
   esac
-  start "$1" 1h nice -n "$2" "${command[@]}"
+  repeat[$1]=$(printf '%q ' "${command[@]}")
+  start "$1" 1h nice -n "$2" "${before[@]}" "${command[@]}"
+}
+
+# Prints the test classes that compare with golden files: by their name, or because they use GoldenFile.
+golden_tests() {
+  grep -rlE --include='*Test.java' --include='*IT.java' 'class Golden|GoldenFile' -- */src/test | sort
 }
 
 # Runs one check for each core. While some wait for servers, one more computes in the time that they leave.
@@ -82,30 +96,30 @@ test_with_maven() {
 }
 
 verify_checkout() {
-  local tools="gcc gcc tests of GPU telemetry against a stub driver
+  local built=yes tools="gcc gcc tests of GPU telemetry against a stub driver
 python3 python3-minimal jobs of the tutorials that run Python
 curl curl curl commands of the docs
 jq jq scripts that read JSON
 torchrun python3-torch
 bindfs bindfs hung file systems
-mkfs.ext4 e2fsprogs full disks"
-  if [[ $mode = quick ]]; then
-    skipped+=("lint, slow tests, most seeds, the bug bank, tutorials and Slurm's calls: ./verify --full runs them")
-  else
-    computing=(lint) tools+=$'\nshellcheck shellcheck\nnpm npm'
-  fi
+mkfs.ext4 e2fsprogs full disks" linters=$'shellcheck shellcheck\nnpm npm'
+  case $mode in
+    checks) tools=$linters ;;
+    quick) skipped+=("lint, slow tests, most seeds, the bug bank, tutorials and Slurm's calls: ./verify --full runs them") ;;
+    full) tools+=$'\n'$linters ;;
+  esac
   provide "$tools"
-  if ((${#arguments[@]})); then
-    test_with_maven
-  elif step "build" .ci/build; then
-    queue_modules
-  fi
-  if [[ $docs = no ]]; then
-    skipped+=("commands of README and tutorials: --no-docs")
-  elif ((code != 0)); then
-    skipped+=("commands of README and tutorials: the build failed")
+  if ((${#arguments[@]})); then test_with_maven || built=no; else build || built=no; fi
+  # Linters need no build, so one run shows their findings beside the compiler's.
+  [[ $mode != checks && $mode != full ]] || computing+=(lint:{format,java,shell,python,javascript,grafana,workflows,exempt} manual)
+  if [[ $built = no ]]; then
+    skipped+=("all that needs a build, because it failed")
+  elif [[ $mode = checks ]]; then
+    mapfile -t -O "${#computing[@]}" computing < <(echo rules:design && golden_tests | sed 's|/.*||; s/^/golden:/' | uniq)
   else
-    queue_pages
+    [[ $mode = quick ]] || computing+=(lint:errorprone)
+    ((${#arguments[@]})) || queue_modules
+    if [[ $docs = yes ]]; then queue_pages; else skipped+=("commands of README and tutorials: --no-docs"); fi
   fi
   run_checks
   skipped+=("the suites in tests/system/: ./verify --system runs them")

@@ -2,12 +2,14 @@
 # Runs the steps of ./verify, several at a time, and sums up their output. A step may print lines `skipped: REASON`,
 # `failure: TEXT` and `total: PASSED FAILED SKIPPED`, and exits with 77 when it left out everything.
 
-skipped=() failed=() passed_steps=0
+skipped=() failed=() passed_steps=0 failure_code=1
 # Lines of step, tab and reason, for what steps left out.
 skipped_in_steps=()
 progress_seconds=30
 # By process id, for each running step.
 declare -A step_name=() step_began=()
+# By name: the command that repeats a step.
+declare -A repeat=()
 outputs=${log%.log}
 
 output_of() { echo "$outputs/${1//[^[:alnum:].-]/_}.log"; }
@@ -17,6 +19,7 @@ start() {
   # A background command would ignore INT and QUIT, and so would the programs that tests send these to.
   timeout --kill-after 30 "$2" env --default-signal "${@:3}" >"$(output_of "$1")" 2>&1 </dev/null &
   step_name[$!]=$1 step_began[$!]=$SECONDS
+  [[ -n ${repeat[$1]:-} ]] || repeat[$1]=$(printf '%q ' "${@:3}")
 }
 
 print_progress() {
@@ -77,6 +80,9 @@ step() {
   ((code == 0))
 }
 
+# Nothing can be tested after a failure here, which ./verify tells by its exit code: build [OPTION]
+build() { step build .ci/build "$@" || { failure_code=3 && return 1; }; }
+
 stop_steps() {
   ((${#step_name[@]} == 0)) || kill "${!step_name[@]}" 2>/dev/null
   wait
@@ -112,6 +118,7 @@ provide() {
       skipped+=("$purpose: no $tool (Debian package $package)")
     else
       failed+=("tool $package")
+      repeat[tool $package]="apt-get install $package"
       echo "failure: CI needs every tool: no $tool for $purpose" >"$(output_of "tool $package")"
     fi
   done <<<"$1"
@@ -130,7 +137,8 @@ summarize_skips() {
       END { if (others) print "skipped " others " for " (NR - 4) " more reasons: grep ^skipped: " file }'
 }
 
-# Failures come last, because a CI service may show only the end of the output. Fails when a step did.
+# Failures come last, because a CI service may show only the end of the output. They are kept in the files `failures`
+# and `counts`, from which .ci/run makes one summary of its stages. Fails when a step did.
 summarize() {
   local what result=green
   if grep -qa '^time: ' "$log"; then
@@ -142,9 +150,11 @@ summarize() {
   for what in "${failed[@]}"; do
     echo "FAILED  $what"
     explain "$(output_of "$what")" | cut -c 1-500 | sed 's/^/  | /'
-  done
+    echo "  repeat: ${repeat[$what]% }"
+  done | tee "$outputs/failures"
+  echo "$passed_steps ${#failed[@]}" >"$outputs/counts"
   ((${#failed[@]} == 0)) || result="FAILED (${failed[*]})"
   echo "steps: $passed_steps passed, ${#failed[@]} failed"
   echo "$result after $SECONDS s$(count_tests "$log")"
-  ((${#failed[@]} == 0))
+  ((${#failed[@]} == 0)) || return "$failure_code"
 }

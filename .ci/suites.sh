@@ -1,29 +1,29 @@
 # shellcheck shell=bash disable=SC2154 # ./verify and .ci/steps.sh set the variables.
 # Chooses and runs the suites in tests/system/ for ./verify. docs/develop/testing.md describes their header lines.
 
-# For each piece: a file in `passed` with time, commit and duration of its last pass, and one in `left-out` with a
-# line for each run since then that had no time for it.
-records=$STOKER_CACHE/suites
+# A file for each piece that has passed: the time, the hash of its inputs, and the duration.
+records=$STOKER_CACHE/suites/passed
 all_pieces=()
-declare -A piece_seconds=() piece_lanes=() piece_arguments=()
+declare -A piece_seconds=() piece_lanes=() piece_arguments=() piece_inputs=()
 
 header() { sed -n "s/^# $2: //p" "tests/system/${1%%:*}.sh"; }
 
 read_pieces() {
-  local file suite part seconds mode words piece
+  local file suite name seconds mode words piece
   for file in tests/system/*.sh; do
     [[ -x $file ]] || continue
     suite=$(basename "$file" .sh)
-    while read -r part seconds mode words; do
+    while read -r name seconds mode words; do
       [[ $seconds =~ ^[0-9]+s$ && $mode =~ ^(shared|alone)$ ]] ||
-        misuse "$file: expected '# piece: NAME 240s shared|alone ARGUMENT...'; found '$part $seconds $mode'"
-      piece=$suite:$part
+        misuse "$file: expected '# piece: NAME 240s shared|alone ARGUMENT...'; found '$name $seconds $mode'"
+      piece=$suite:$name
       piece=${piece%:all}
       all_pieces+=("$piece")
       piece_seconds[$piece]=${seconds%s} piece_arguments[$piece]=$words piece_lanes[$piece]=2
       [[ $mode != shared ]] || piece_lanes[$piece]=1
     done < <(header "$suite" piece | grep . || echo all 300s alone)
   done
+  mkdir -p target && read_files && read_versions
 }
 
 # Sets $pieces to those of these suites or pieces.
@@ -39,77 +39,92 @@ select_pieces() {
   done
 }
 
-# Prints the commit that the change under test begins at: where it left the main branch, else the last but one.
-change_base() {
-  local base
-  base=$(git merge-base HEAD origin/main 2>/dev/null)
-  [[ -n $base && $base != "$(git rev-parse HEAD)" ]] || base=$(git rev-parse -q --verify HEAD~1 2>/dev/null)
-  echo "${base:-HEAD}"
-}
-
-# Whether a file that a suite covers has changed since a commit: touched PIECE COMMIT
-touched() {
-  local paths
-  read -r -a paths <<<"tests/system/${1%%:*}.sh tests/system/${1%%:*} $(header "$1" covers | paste -sd' ')"
-  [[ -n $({ git diff --name-only "$2" -- "${paths[@]}" && git ls-files -o --exclude-standard -- "${paths[@]}"; } 2>/dev/null) ]]
-}
-
-# Prints each piece with the reason for its place, in the order of this run.
+# Prints each piece of $part with `due` or `unchanged`, and its last pass. Those that passed longest ago come first.
 plan() {
-  local piece passed_at commit rank reason base head
-  base=$(change_base) head=$(git rev-parse HEAD 2>/dev/null)
-  for piece in "${all_pieces[@]}"; do
-    passed_at=0 commit=$base rank=2 reason="has not passed on this machine"
-    if [[ -s $records/passed/$piece ]]; then
-      read -r passed_at commit _ <"$records/passed/$piece"
-      reason="passed $(date -d "@$passed_at" '+%F %R')"
-      git cat-file -e "$commit^{commit}" 2>/dev/null || commit=$base
+  local i piece passed_at inputs state last head
+  head=$(git rev-parse HEAD 2>/dev/null)
+  for ((i = ${part%/*} - 1; i < ${#all_pieces[@]}; i += ${part#*/})); do
+    piece=${all_pieces[i]} passed_at=0 state=due last="has not passed on this machine"
+    if [[ -s $records/$piece ]]; then
+      read -r passed_at inputs _ <"$records/$piece"
+      last="passed $(date -d "@$passed_at" '+%F %R')"
+      [[ $all = yes || $inputs != "$(hash_inputs "$piece")" || $inputs = none ]] || state=unchanged
     fi
-    if touched "$piece" "$commit"; then rank=1 reason="touched by the change"; fi
-    # Otherwise changes that touch many suites could keep the others out for ever.
-    if (($(grep -sc '' "$records/left-out/$piece") + 0 >= 2)); then rank=0 reason="left out twice"; fi
-    echo "$rank $passed_at $(sha256sum <<<"$head $piece" | cut -c 1-12) $piece $reason"
-  done | LC_ALL=C sort -k 1,1n -k 2,2n -k 3,3 | cut -d' ' -f 4-
+    echo "$passed_at $(sha256sum <<<"$head $piece" | cut -c 1-12) $piece $state $last"
+  done | LC_ALL=C sort -k 1,1n -k 2,2 | cut -d' ' -f 3-
+}
+
+# Sets $pieces to those that are due, without the suite $except.
+select_due_pieces() {
+  local piece state unchanged=()
+  pieces=()
+  while read -r piece state _; do
+    [[ $piece != "$except" ]] || continue
+    if [[ $state = due ]]; then pieces+=("$piece"); else unchanged+=("$piece"); fi
+  done < <(plan)
+  ((${#unchanged[@]} == 0)) || skipped+=("what has passed with the same inputs (--all runs it): ${unchanged[*]}")
+  group_pieces
+}
+
+# A lane idles before each piece that runs alone, so those of the pieces that will fit go together, and first.
+group_pieces() {
+  local piece lane_seconds=0 alone=() shared=() late_alone=() late_shared=()
+  for piece in "${pieces[@]}"; do
+    lane_seconds=$((lane_seconds + $(estimate "$piece") * piece_lanes[$piece]))
+    case $((deadline == 0 || SECONDS + lane_seconds / 2 < deadline))/${piece_lanes[$piece]} in
+      1/2) alone+=("$piece") ;;
+      1/1) shared+=("$piece") ;;
+      0/2) late_alone+=("$piece") ;;
+      0/1) late_shared+=("$piece") ;;
+    esac
+  done
+  pieces=("${alone[@]}" "${shared[@]}" "${late_shared[@]}" "${late_alone[@]}")
 }
 
 # Prints how long a piece took last time on this machine, else what its header says.
 estimate() {
-  grep -soE ' [0-9]+$' "$records/passed/$1" | tr -d ' ' | grep . || echo "${piece_seconds[$1]}"
-}
-
-leave_out() {
-  skipped+=("$1: no time left; ./verify --system $1 runs it")
-  date +%s >>"$records/left-out/$1"
+  grep -soE ' [0-9]+$' "$records/$1" | tr -d ' ' | grep . || echo "${piece_seconds[$1]}"
 }
 
 start_piece() {
   local words limit=$((piece_seconds[$1] * 4 + 600))
   read -r -a words <<<"${piece_arguments[$1]}"
   if ((deadline && deadline - SECONDS < limit)); then limit=$((deadline - SECONDS)); fi
+  repeat[$1]="./verify --system $1"
   start "$1" "$limit" "tests/system/${1%%:*}.sh" "${words[@]}"
   free_lanes=$((free_lanes - piece_lanes[$1]))
 }
 
 finish_piece() {
+  local inputs tool
   await_step
   free_lanes=$((free_lanes + piece_lanes[$name]))
   # One that hangs comes early in the next run, and fails there at its own timeout.
   if timed_out && ((deadline && SECONDS >= deadline)); then
-    leave_out "$name"
+    left_out+=("$name")
     return
   fi
   report_step
-  ((code == 0)) || return
-  echo "$(date +%s) $(git rev-parse -q --verify HEAD 2>/dev/null || echo none) $seconds" >"$records/passed/$name"
-  rm -f "$records/left-out/$name"
+  ((code == 0)) || { rm -f "$records/$name" && return; }
+  read_files
+  inputs=$(hash_inputs "$name")
+  # A pass proves less if a file changed meanwhile, or if it left out what CI would have demanded.
+  [[ $inputs = "${piece_inputs[$name]}" ]] || inputs=none
+  if [[ -z ${CI:-} ]] && grep -qa '^skipped: ' "$(output_of "$name")"; then inputs=none; fi
+  while read -r tool _; do has_tool "$tool" || inputs=none; done < <(header "$name" needs)
+  echo "$(date +%s) $inputs $seconds" >"$records/$name"
 }
 
 # Runs $pieces in their order, two at a time where both are `shared`, until the second $deadline unless that is 0.
 run_pieces() {
-  local piece free_lanes=2
-  mkdir -p "$records"/{passed,left-out} || exit 2
+  local piece free_lanes=2 left_out=()
+  ((${#pieces[@]})) || return
+  mkdir -p "$records" || exit 2
   provide "$(echo git git; for piece in "${pieces[@]}"; do header "$piece" needs; done)"
-  step "build" .ci/build --optimize || return
+  read_versions
+  # Before the build, so that no pass is recorded for sources that were not built.
+  for piece in "${pieces[@]}"; do piece_inputs[$piece]=$(hash_inputs "$piece"); done
+  build --optimize || return
   # Without hosts of their own, suites would bind the same ports.
   tests/system/test-host --check >/dev/null || for piece in "${pieces[@]}"; do piece_lanes[$piece]=2; done
   for piece in "${pieces[@]}"; do
@@ -118,9 +133,10 @@ run_pieces() {
       continue
     fi
     while fits "$piece" && ((free_lanes < piece_lanes[$piece])); do finish_piece; done
-    if fits "$piece"; then start_piece "$piece"; else leave_out "$piece"; fi
+    if fits "$piece"; then start_piece "$piece"; else left_out+=("$piece"); fi
   done
   while ((${#step_name[@]})); do finish_piece; done
+  ((${#left_out[@]} == 0)) || skipped+=("for lack of time: ./verify --system ${left_out[*]}")
 }
 
 fits() { ((deadline == 0 || SECONDS + $(estimate "$1") * 11 / 10 < deadline)); }

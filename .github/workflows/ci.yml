@@ -14,6 +14,11 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        # A tag runs every suite, which needs several machines to stay within the timeout.
+        part: ${{ fromJSON(github.ref_type == 'tag' && '["1/3", "2/3", "3/3"]' || '["1/1"]') }}
     # The tests install Debian's packages, and the system tests make namespaces and control groups.
     container:
       image: debian:12
@@ -23,7 +28,7 @@ jobs:
         run: apt-get update -qq && apt-get install -y -qq git ca-certificates curl bzip2 procps iproute2 zip
       - uses: actions/checkout@v7
         with:
-          # The upgrade test builds earlier releases, and the order of the suites follows the history.
+          # The upgrade test builds earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
@@ -36,18 +41,18 @@ jobs:
           cache: maven
       - uses: actions/cache@v6
         with:
-          # When each suite last passed.
+          # When each suite last passed, and with which inputs.
           path: ~/.cache/stoker-tests/suites
-          key: suites-${{ github.run_id }}
+          key: suites-${{ github.run_id }}-${{ strategy.job-index }}
           restore-keys: suites-
       - name: Trust the checkout
         run: git config --global --add safe.directory '*'
       - name: Test
-        run: .ci/run ${{ github.ref_type == 'tag' && '--all' || '' }}
+        run: .ci/run --part ${{ matrix.part }} ${{ github.ref_type == 'tag' && '--all' || '' }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: logs
+          name: logs-${{ strategy.job-index }}
           path: |
             target/verify*.log
             target/failures

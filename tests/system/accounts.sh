@@ -4,7 +4,6 @@
 # With three controllers, it loses each in turn, rotates the authority, and is restored from a backup.
 # piece: users 430s shared check
 # piece: controllers 420s shared controllers
-# covers: docs/operate/lab.md deploy/config deploy/systemd */agent/account/* */agent/sandbox/* */server/access/* trust */server/trust/* */dist/assembly/*
 # needs: python3 python3
 # needs: runc runc
 # needs: busybox busybox-static

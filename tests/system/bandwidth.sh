@@ -1,7 +1,6 @@
 #!/bin/bash
 # shapeInterface between two network namespaces, with the real tc and nft.
 # piece: all 80s shared
-# covers: tests/system/interactive/bandwidth.py */agent/shaping/* */agent/cgroup/*
 # needs: python3 python3
 # needs: tc iproute2
 # needs: nft nftables

@@ -1,7 +1,6 @@
 #!/bin/bash
 # An ordinary user with an empty home folder clones Stoker and starts the demo, while JDKs and Maven are hidden.
 # piece: all 200s shared
-# covers: stoker mvnw deploy/toolchain.sh deploy/build.sh
 # needs: git git
 # needs: curl curl
 set -euo pipefail

@@ -1,7 +1,6 @@
 #!/bin/bash
 # `stoker batch` and `worker.inputs()` for an ordinary user under TLS. `measure [PROMPTS]` prints the numbers instead.
 # piece: all 80s shared
-# covers: python/stoker/_inference* python/stoker/_map.py */MapProgram.java */verb/batch/* gateway
 # needs: python3 python3
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh

@@ -1,7 +1,6 @@
 #!/bin/bash
 # Device filters, pinned cores, GPUs in containers and image pulls, with stand-ins for NVIDIA's devices and library.
 # piece: all 110s shared
-# covers: tests/system/interactive */agent/device/* */agent/container/* */agent/cgroup/* */agent/gpu/*
 # needs: python3 python3
 # needs: gcc gcc
 # needs: runc runc

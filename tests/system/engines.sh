@@ -2,7 +2,6 @@
 # The service files of examples/service on stand-ins for vLLM, SGLang and TGI, called by the clients of OpenAI and Anthropic.
 # STOKER_ENGINES_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: all 120s shared
-# covers: gateway examples/service */control/service/* */control/route/*
 # needs: jq jq
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh

@@ -1,7 +1,6 @@
 #!/bin/bash
 # 3 minutes of controllers that are killed, frozen, cut off, delayed and out of disk.
 # piece: all 220s alone
-# covers: raft bench/soak.sh */bench/recovery/* */control/replica/* */server/shell/*
 # needs: ip iproute2
 # needs: iptables iptables
 # needs: mkfs.ext4 e2fsprogs

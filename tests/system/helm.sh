@@ -3,7 +3,6 @@
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
 # It runs alone, because five JVMs start at once beside a control plane, which takes two cores.
 # piece: all 500s alone
-# covers: deploy/helm deploy/Containerfile deploy/container
 # needs: python3 python3
 # needs: openssl openssl
 # needs: ip iproute2

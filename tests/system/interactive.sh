@@ -1,7 +1,6 @@
 #!/bin/bash
 # Shells, standard input and ports of jobs at a real terminal, through a leader and a follower.
 # piece: all 70s shared
-# covers: tests/system/fixture */tunnel/* */cli/verb/attach/*
 # needs: python3 python3
 set -uo pipefail
 # shellcheck source=tests/system/lib.sh

@@ -2,7 +2,6 @@
 # A new user's first day, from a laptop that shares no folder or account with the packaged lab: projects with uv, venv
 # and conda, logs, results, a notebook, a model and a batch.
 # piece: all 360s shared
-# covers: docs/operate/lab.md deploy/config deploy/client tests/system/accounts */agent/setup/* */agent/launch/* */cli/verb/files/* */cli/verb/batch/*
 # needs: python3 python3
 # needs: /usr/lib/python3*/ensurepip python3-venv
 # needs: busybox busybox-static

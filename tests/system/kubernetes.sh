@@ -4,7 +4,7 @@
 # piece: direct 140s shared direct
 # piece: extender 260s shared extender
 # piece: kills 240s shared contract kills
-# covers: kubernetes */control/kubernetes/* deploy/helm
+# reads: */src/test/java
 # needs: python3 python3
 # needs: openssl openssl
 # needs: ip iproute2

@@ -4,7 +4,7 @@
 # piece: simulator 100s shared simulator
 # piece: bench 40s shared bench
 # piece: others 220s shared chaos dist
-# covers: scheduler simulator chaos
+# reads: */src/test/java
 set -uo pipefail
 # shellcheck source=tests/system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

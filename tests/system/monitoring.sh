@@ -4,8 +4,6 @@
 # STOKER_ARCHIVE names an archive in target/dist to use instead of packing one.
 # piece: demo 60s shared rules demo
 # piece: compose 200s shared compose
-# covers: deploy/prometheus deploy/grafana deploy/compose.yaml deploy/Containerfile deploy/container docs/operate/alerts.md
-# covers: */server/metrics/* */dist/monitoring/*
 # needs: promtool prometheus
 # needs: python3 python3
 # needs: curl curl

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Signing in at a real Keycloak: `stoker login`, the renewal of its token, the Python package and the dashboard.
 # piece: all 180s shared
-# covers: *Oidc* *Issuer* *Login* *Renewing* */oidc.js */sign-in.js */session.js python/stoker/_login.py *KeycloakIT*
+# reads: */src/test/java
 # needs: chromium chromium
 # needs: curl curl
 # needs: python3 python3

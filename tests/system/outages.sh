@@ -3,7 +3,6 @@
 # OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
 # It runs alone, because a killed agent must be back within 5 s, and another suite can take most of two cores.
 # piece: all 200s alone
-# covers: stoker */agent/core/* */agent/witness/* */agent/process/* */server/agents/* */control/loop/*
 # needs: jq jq
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh

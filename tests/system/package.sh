@@ -4,7 +4,7 @@
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
 # piece: archive 120s shared archive
 # piece: clone 240s shared clone
-# covers: stoker deploy/*.sh deploy/config deploy/debian pom.xml examples/custom-executor
+# reads: *.md docs
 # needs: zip zip
 # needs: git git
 # needs: jq jq

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The history in a real PostgreSQL: the tests that SQLite passes too, PgBouncer, a killed leader, and a failover.
 # piece: all 220s shared
-# covers: */server/history/* */server/api/history/* *.sql
+# reads: */src/test/java
 # needs: pg_ctlcluster postgresql
 # needs: /usr/sbin/pgbouncer pgbouncer
 set -uo pipefail

@@ -1,7 +1,6 @@
 #!/bin/bash
 # The Python package, from its wheel, against a controller and an agent under TLS. PYTHON names the interpreter.
 # piece: all 70s shared
-# covers: python api
 # needs: python3 python3
 # needs: torchrun python3-torch
 set -euo pipefail

@@ -3,7 +3,7 @@
 # usage: tests/system/real-parts.sh [MODULE...]
 # piece: dist 330s shared dist
 # piece: others 240s shared agent server raft bench
-# covers: */dashboard/* */agent/container/* */agent/launch/* raft dist/src/test
+# reads: */src/test/java
 # needs: chromium chromium
 # needs: promtool prometheus
 # needs: torchrun python3-torch

@@ -1,7 +1,6 @@
 #!/bin/bash
 # `setup`, sweeps and `stoker ssh` with OpenSSH and rsync, for two ordinary accounts under TLS and `jobUser: submitter`.
 # piece: all 330s shared
-# covers: */agent/setup/* */cli/verb/ssh/* */cli/verb/array/* */tunnel/* */SkyPilotTask.java python/stoker/_job.py
 # needs: python3 python3
 # needs: runc runc
 # needs: busybox busybox-static

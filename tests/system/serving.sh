@@ -2,7 +2,6 @@
 # llama-server from conda-forge behind the gateway, with TLS and tokens, called by OpenAI's client with its retries off.
 # STOKER_SERVING_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: all 360s shared
-# covers: gateway */control/service/* */control/route/* */agent/probe/* */server/pool/*
 # needs: jq jq
 # needs: curl curl
 set -euo pipefail

@@ -6,7 +6,9 @@
 # piece: calls 420s shared
 # piece: sites 330s shared sites check
 # piece: imports 300s shared sites stoker
-# covers: tests/system/slurm */spec/site/*
+# only: calls tests/system/slurm docs/reference/slurm-commands.md
+# only: sites tests/system/slurm
+# downloads: slurmctld
 # needs: python3 python3
 # needs: munged munge
 # needs: /usr/sbin/mariadbd mariadb-server-core

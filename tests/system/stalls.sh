@@ -5,7 +5,6 @@
 # piece: nodes 240s shared nodes
 # piece: replicas 180s alone replicas
 # piece: controllers 150s alone controllers
-# covers: tests/system/accounts deploy/config raft */agent/*.java */agent/process/guard.sh */control/loop/* */control/node/* */dist/logging/*
 # needs: python3 python3
 # needs: runc runc
 # needs: busybox busybox-static

@@ -7,7 +7,6 @@
 # piece: mpi 300s shared mpirun mpi_pmix mpi_steps mpi_client mpi_faults mpi_hangs
 # piece: jobs 240s shared mpi_restart mpi_settings mpi_job mpi_whole container
 # piece: frameworks 90s shared ray jax accelerate dask
-# covers: */agent/mpi/* */agent/slurm/* */server/slurm/* */spec/sbatch/* */agent/launch/* deploy/slurm-commands.sh tests/system/accounts
 # needs: python3 python3
 # needs: runc runc
 # needs: busybox busybox-static

@@ -25,6 +25,7 @@ final class Checkout {
                         "verify",
                         ".ci/run",
                         ".ci/checks.sh",
+                        ".ci/inputs.sh",
                         ".ci/steps.sh",
                         ".ci/suites.sh",
                         "tests/system/lib.sh")) {
@@ -32,7 +33,9 @@ final class Checkout {
             Files.copy(
                     Path.of("../..", file), root.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
-        script("deploy/toolchain.sh", "provide_toolchain() { JAVA_HOME=none; }");
+        script(
+                "deploy/toolchain.sh",
+                "provide_toolchain() { JAVA_HOME=none; }; find_jdk() { echo \"$STOKER_CACHE\"; }");
         script(".ci/build", "");
         script("tests/system/test-host", "");
         Files.writeString(root.resolve(".gitignore"), "target\n");

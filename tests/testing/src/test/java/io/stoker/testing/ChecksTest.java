@@ -2,6 +2,7 @@ package io.stoker.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,12 +14,32 @@ class ChecksTest {
 
     private static final String RECORD = "echo \"${0##*/}\" \"$@\" >>calls";
 
+    private static final List<String> CHEAP =
+            List.of(
+                    "lint --no-install format",
+                    "lint --no-install java",
+                    "lint --no-install shell",
+                    "lint --no-install python",
+                    "lint --no-install javascript",
+                    "lint --no-install grafana",
+                    "lint --no-install workflows",
+                    "lint --no-install exempt",
+                    "build.sh",
+                    "junit rules --tags !seeded",
+                    "junit model GoldenBytesTest RepliesIT");
+
     private Checkout checkout;
 
     @BeforeEach
     void create(@TempDir Path folder) throws Exception {
         checkout = new Checkout(folder);
-        for (String program : List.of(".ci/junit", ".ci/lint", "docs/check/page", "bin/python3")) {
+        for (String program :
+                List.of(
+                        ".ci/junit",
+                        ".ci/lint",
+                        "docs/check/page",
+                        "tests/system/manual/build.sh",
+                        "bin/python3")) {
             checkout.script(program, RECORD);
         }
         for (String tool : List.of("gcc", "curl", "jq", "bindfs", "mkfs.ext4")) {
@@ -29,7 +50,26 @@ class ChecksTest {
         checkout.script("dist/src/test/A.java", "@Slow");
         checkout.script("model/src/test/A.java", "");
         checkout.script("tests/rules/src/test/A.java", "    @SeededRange(last = 9)");
+        checkout.script("model/src/test/GoldenBytesTest.java", "class GoldenBytesTest");
+        checkout.script("model/src/test/RepliesIT.java", "GoldenFile.check");
         checkout.suite("suite", "", RECORD);
+        checkout.suite("budget", "", RECORD);
+    }
+
+    @Test
+    void theCheapChecksTakeLintersRulesGoldenFilesAndTheManual() throws Exception {
+        assertThat(callsOf("./verify --checks")).containsExactlyInAnyOrderElementsOf(CHEAP);
+    }
+
+    @Test
+    void theChecksAndTheRemainderTogetherRunEveryLinter() throws Exception {
+        String all =
+                Files.readString(Path.of("../../.ci/lint")).split("\\|\\| set -- |\nresult=")[1];
+
+        assertThat(callsOf(".ci/run"))
+                .filteredOn(call -> call.startsWith("lint "))
+                .map(call -> call.split(" ")[2])
+                .containsExactlyInAnyOrder(all.split(" "));
     }
 
     @Test
@@ -45,20 +85,25 @@ class ChecksTest {
     @Test
     void theFullRunTakesEachCheckOnce() throws Exception {
         assertThat(callsOf("./verify --full"))
+                .containsAll(CHEAP.subList(0, 9))
+                .filteredOn(call -> !CHEAP.subList(0, 9).contains(call))
                 .containsExactlyInAnyOrder(
                         "junit dist --full",
                         "junit model --full",
                         "junit rules --full",
                         "page README.md",
                         "page docs/tutorial.md",
-                        "lint --no-install",
+                        "lint --no-install errorprone",
                         "python3 -B tests/system/slurm/compare.py stoker");
     }
 
     @Test
-    void ciAddsWhatTheQuickRunLeftOutAndThenTheSuites() throws Exception {
-        assertThat(callsOf(".ci/run"))
-                .endsWith("suite.sh")
+    void ciBeginsWithTheCheapChecksAndEndsWithTheSuites() throws Exception {
+        List<String> calls = callsOf(".ci/run");
+
+        assertThat(calls.subList(0, CHEAP.size())).containsExactlyInAnyOrderElementsOf(CHEAP);
+        assertThat(calls.subList(CHEAP.size(), calls.size()))
+                .endsWith("budget.sh", "suite.sh")
                 .containsExactlyInAnyOrder(
                         "junit dist --quick",
                         "junit model --quick",
@@ -67,19 +112,48 @@ class ChecksTest {
                         "junit dist --remainder",
                         "junit rules --remainder",
                         "page docs/tutorial.md",
-                        "lint --no-install",
+                        "lint --no-install errorprone",
                         "python3 -B tests/system/slurm/compare.py stoker",
+                        "budget.sh",
                         "suite.sh");
     }
 
     @Test
-    void aFailureInTheRemainderFailsCi() throws Exception {
-        checkout.script(".ci/lint", "exit 1");
+    void oneSummaryNamesTheFailuresOfAllStagesWithTheirCommands() throws Exception {
+        checkout.script(".ci/lint", "[[ $2 != format && $2 != errorprone ]]");
+        checkout.script(".ci/junit", "[[ $2 != Golden* && $* != 'dist --quick' ]]");
+        checkout.suite("budget", "", "echo 'failure: 9 programs'; exit 1");
 
         Checkout.Result result = run(".ci/run");
 
-        assertThat(result.output()).contains("FAILED  lint");
+        assertThat(result.output()).contains("ok      suite");
+        assertThat(result.output().split("== all stages")[1].lines())
+                .containsOnlyOnce(
+                        "  repeat: .ci/lint --no-install format",
+                        "  repeat: .ci/junit model GoldenBytesTest RepliesIT",
+                        "  repeat: .ci/junit dist --quick",
+                        "  repeat: .ci/lint --no-install errorprone",
+                        "  | 9 programs",
+                        "  repeat: ./verify --system budget")
+                .endsWith("steps: 22 passed, 5 failed");
         assertThat(result.code()).isOne();
+    }
+
+    @Test
+    void aFailedBuildEndsCiAfterTheLinters() throws Exception {
+        checkout.script(".ci/build", "exit 1");
+
+        Checkout.Result result = run(".ci/run");
+
+        assertThat(checkout.run("cat calls").output().lines())
+                .containsExactlyInAnyOrderElementsOf(CHEAP.subList(0, 9));
+        assertThat(result.output()).endsWith("  repeat: .ci/build\nsteps: 9 passed, 1 failed\n");
+        assertThat(result.code()).isOne();
+    }
+
+    @Test
+    void aLaterPartRunsOnlyItsSuites() throws Exception {
+        assertThat(callsOf(".ci/run --all --part 2/2")).containsExactly("suite.sh");
     }
 
     @Test
@@ -117,6 +191,6 @@ class ChecksTest {
     private List<String> callsOf(String command) throws Exception {
         Checkout.Result result = run(command);
         assertThat(result.code()).as(result.output()).isZero();
-        return checkout.run("cat calls").output().lines().toList();
+        return checkout.run("grep -v -- --version calls").output().lines().toList();
     }
 }

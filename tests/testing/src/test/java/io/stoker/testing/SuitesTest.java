@@ -25,19 +25,15 @@ class SuitesTest {
     }
 
     @Test
-    void touchedSuitesComeFirstAndThenThoseThatPassedLongestAgo() throws Exception {
+    void whatHasNotRunForLongestComesFirst() throws Exception {
         for (String name : List.of("a", "b", "c", "d")) {
-            checkout.suite(name, "# covers: */" + name + "/*", "");
+            checkout.suite(name, "", "");
         }
-        checkout.commit();
         assertThat(checkout.run(SYSTEM + "b a d").code()).isZero();
         checkout.run("sed -i 's/^[0-9]*/1000/' \"$STOKER_CACHE/suites/passed/b\"");
-        checkout.script("module/src/d/code", "");
-        checkout.commit();
-        checkout.commit();
         checkout.run("sed -i 's/^[0-9]*/2000/' \"$STOKER_CACHE/suites/passed/d\"");
 
-        assertThat(checkout.plan()).containsExactly("d", "c", "b", "a");
+        assertThat(checkout.plan()).containsExactly("c", "b", "d", "a");
     }
 
     @Test
@@ -56,21 +52,50 @@ class SuitesTest {
     }
 
     @Test
-    void aPieceWithoutTimeIsNamedAndComesFirstInTheThirdRun() throws Exception {
+    void aPieceWithoutTimeIsNamedAndComesFirstInTheNextRun() throws Exception {
         checkout.suite("long", "# piece: one 900s shared", "exit 1");
-        checkout.suite("short", "# piece: all 1s shared\n# covers: code", "");
-        checkout.commit();
-        checkout.commit();
-        checkout.script("code", "");
+        checkout.suite("short", "# piece: all 1s shared", "");
 
-        for (int run = 0; run < 2; run++) {
-            assertThat(checkout.plan()).containsExactly("short", "long:one");
-            Checkout.Result result = checkout.run(SYSTEM + "--within 600");
-            assertThat(result.output()).contains("ok      short", "skipped long:one: no time left");
-            assertThat(result.code()).isZero();
+        Checkout.Result result = checkout.run(SYSTEM + "--within 600");
+
+        assertThat(result.output())
+                .contains("ok      short", "for lack of time: ./verify --system long:one");
+        assertThat(result.code()).isZero();
+        assertThat(checkout.plan()).containsExactly("long:one", "short");
+    }
+
+    @Test
+    void piecesThatRunAloneGoTogether() throws Exception {
+        for (char name = 'a'; name <= 'j'; name++) {
+            String mode = name % 2 == 0 ? "alone" : "shared";
+            checkout.suite(
+                    "" + name, "# piece: all 1s " + mode, "echo " + mode + " >>target/calls");
         }
 
-        assertThat(checkout.plan()).containsExactly("long:one", "short");
+        checkout.run(SYSTEM);
+
+        assertThat(checkout.run("uniq target/calls").output()).isEqualTo("alone\nshared\n");
+    }
+
+    /// With the stated durations, and as much again for installing, the stages before, and a slow machine.
+    @ParameterizedTest
+    @ValueSource(strings = {"1/3", "2/3", "3/3"})
+    void eachPartOfTheFullRunFitsTheWorkflowsTimeout(String part) throws Exception {
+        String workflow = Files.readString(Path.of("../../.github/workflows/ci.yml"));
+        checkout.run("cp -p '" + Path.of("../system").toAbsolutePath() + "'/*.sh tests/system");
+        int seconds = 0;
+        for (String line :
+                checkout.run("./verify --plan --part " + part).output().lines().toList()) {
+            String[] words = line.split(" +");
+            String[] piece = (words[0] + ":all").split(":");
+            String script = Files.readString(Path.of("../system", piece[0] + ".sh"));
+            boolean shared =
+                    script.contains("# piece: %s %ss shared".formatted(piece[1], words[1]));
+            seconds += Integer.parseInt(words[1]) / (shared ? 2 : 1);
+        }
+
+        assertThat(workflow).contains("\"" + part + "\"", "timeout-minutes: 180");
+        assertThat(seconds * 2).isBetween(1, 180 * 60);
     }
 
     @Test
@@ -79,7 +104,7 @@ class SuitesTest {
 
         Checkout.Result result = checkout.run(SYSTEM + "--within 3");
 
-        assertThat(result.output()).contains("skipped hangs: no time left");
+        assertThat(result.output()).contains("for lack of time: ./verify --system hangs");
         assertThat(result.code()).isZero();
     }
 

@@ -1,10 +1,8 @@
 #!/bin/bash
 # Builds the manual into a searchable site in target/manual, and fails on a broken link or anchor.
-# piece: all 30s shared
-# covers: docs mkdocs.yml *.md examples
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh
-. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 # Debian 12's MkDocs checks no anchors.
 tools=$STOKER_CACHE/mkdocs
