@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # ./verify and .ci/steps.sh set the variables.
+# shellcheck shell=bash disable=SC2154,SC2034 # ./verify and .ci/steps.sh set and read the variables.
 # Chooses and runs the checks of ./verify. $mode is checks, quick, full, or remainder: what full adds to the first two.
 
 # Checks that start servers and wait for them, and checks that only compute.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # ./verify and .ci/steps.sh set the variables.
+# shellcheck shell=bash disable=SC2154,SC2034 # ./verify and .ci/steps.sh set and read the variables.
 # Chooses and runs the suites in tests/system/ for ./verify. docs/develop/testing.md describes their header lines.
 
 # A file for each piece that has passed: the time, the hash of its inputs, and the duration.
