@@ -9,7 +9,7 @@ import { detail } from './table.js';
  * @typedef {object} Queue
  * @property {{name: string}} metadata
  * @property {Record<string, number>} spec
- * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string}} status
+ * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string, inherited: {setting: string, value: string, from: string}[]}} status
  * @typedef {import('./table.js').Column<Queue>} Column
  */
 
@@ -18,6 +18,15 @@ const gpus = (milli) => plural(milli / 1000, 'GPU');
 
 /** @param {unknown[]} limits of which those that are not set are falsy */
 const joined = (...limits) => limits.filter(Boolean).join(', ') || '–';
+
+/** @param {Queue['status']} status @param {string} setting */
+const fromAbove = (status, setting) => status.inherited.find((one) => one.setting === setting);
+
+/** @param {Queue['status']} status @param {string} setting @param {(value: string) => string} text */
+function inherited(status, setting, text) {
+  const found = fromAbove(status, setting);
+  return found && `${text(found.value)} (from ${found.from})`;
+}
 
 /**
  * Sums over each queue and those below it, as the server does for borrowing.
@@ -168,8 +177,19 @@ export const RULE_COLUMNS = [
   ],
   [
     'Idle GPUs',
-    ({ spec }) => joined(spec.idleGpusSeconds && `${spec.idleAction} after ${duration(spec.idleGpusSeconds)}`),
+    ({ spec, status }) =>
+      joined(
+        spec.idleGpusSeconds && `${spec.idleAction} after ${duration(spec.idleGpusSeconds)}`,
+        inherited(status, 'idle-gpus', (time) => `${fromAbove(status, 'idle-action')?.value} after ${time}`),
+      ),
   ],
-  ['Tier', ({ spec }) => joined(spec.tier, spec.protected && 'protected')],
+  [
+    'Tier',
+    ({ spec, status }) =>
+      joined(
+        spec.tier || inherited(status, 'tier', (tier) => tier),
+        spec.protected ? 'protected' : inherited(status, 'protected', () => 'protected'),
+      ),
+  ],
   ['Weight', ({ spec }) => spec.weight, 'num'],
 ];

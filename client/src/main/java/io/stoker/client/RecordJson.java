@@ -44,6 +44,16 @@ public final class RecordJson {
 
     /// {@return the public record that a JSON object describes}
     public static <T> T read(Json json, Class<T> type) {
+        return read(json, type, false);
+    }
+
+    /// {@return a record for a request} A missing collection is null here, because an empty one
+    /// would ask the server to empty a setting.
+    public static <T> T readRequest(Json json, Class<T> type) {
+        return read(json, type, true);
+    }
+
+    private static <T> T read(Json json, Class<T> type, boolean request) {
         Layout layout = LAYOUTS.get(type);
         @Nullable Object[] values = new Object[layout.components().length];
         for (int i = 0; i < values.length; i++) {
@@ -51,7 +61,8 @@ public final class RecordJson {
             values[i] =
                     value(
                             json.fields().getOrDefault(name(component), Json.NULL),
-                            component.getGenericType());
+                            component.getGenericType(),
+                            request);
         }
         try {
             return type.cast(layout.constructor().newInstance(values));
@@ -101,25 +112,31 @@ public final class RecordJson {
         return name.endsWith("_") ? name.substring(0, name.length() - 1) : name;
     }
 
-    private static @Nullable Object value(Json json, Type type) {
+    private static @Nullable Object value(Json json, Type type, boolean request) {
         if (type instanceof ParameterizedType generic) {
+            if (request && json.absent()) {
+                return null;
+            }
             Type[] arguments = generic.getActualTypeArguments();
             return collection(
-                    json, generic.getRawType() == List.class, arguments[arguments.length - 1]);
+                    json,
+                    generic.getRawType() == List.class,
+                    arguments[arguments.length - 1],
+                    request);
         }
         Class<?> plain = (Class<?>) type;
         if (json.absent() && !plain.isPrimitive()) {
             return null;
         }
-        return plain.isRecord() ? read(json, plain) : scalar(json, plain);
+        return plain.isRecord() ? read(json, plain, request) : scalar(json, plain);
     }
 
-    private static Object collection(Json json, boolean list, Type element) {
+    private static Object collection(Json json, boolean list, Type element, boolean request) {
         if (list) {
-            return json.items().stream().map(item -> value(item, element)).toList();
+            return json.items().stream().map(item -> value(item, element, request)).toList();
         }
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
-        json.fields().forEach((key, each) -> map.put(key, value(each, element)));
+        json.fields().forEach((key, each) -> map.put(key, value(each, element, request)));
         return Collections.unmodifiableMap(map);
     }
 
@@ -136,8 +153,8 @@ public final class RecordJson {
 
     private static Object untyped(Json json) {
         return switch (json) {
-            case Json.Obj _ -> collection(json, false, Object.class);
-            case Json.Arr _ -> collection(json, true, Object.class);
+            case Json.Obj _ -> collection(json, false, Object.class, false);
+            case Json.Arr _ -> collection(json, true, Object.class, false);
             case Json.Num(String literal) -> new BigDecimal(literal);
             case Json.Bool(boolean flag) -> flag;
             default -> json.text();

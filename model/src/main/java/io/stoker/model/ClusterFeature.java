@@ -161,7 +161,8 @@ public enum ClusterFeature {
     AUTOMATIC_HOLDS(17),
     KUBERNETES_DRAINS(17),
     LOWERED_SIZE_RETRIES(17),
-    RESERVED_NAMES(17);
+    RESERVED_NAMES(17),
+    QUEUE_NO_INHERIT(17, "queues with noInherit");
 
     /// The level of each release, from which a cluster may be upgraded.
     public static final List<Integer> RELEASED_LEVELS = List.of(2, 7, 14, 15, 16);

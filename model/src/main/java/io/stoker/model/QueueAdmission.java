@@ -2,6 +2,7 @@ package io.stoker.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.digest.DigestText;
+import io.stoker.model.feature.InheritedSetting;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -87,7 +88,7 @@ public record QueueAdmission(
     }
 
     /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
-    /// above, whose quota its jobs use.
+    /// above, whose quota its jobs use, unless the queue's `noInherit` lists it.
     public static QueueAdmission of(String queue, Function<String, @Nullable QueueSpec> queues) {
         QueueAdmission rules = inherited(queue, queues);
         return queues.apply(queue) instanceof QueueSpec spec && spec.limits().hardBudget()
@@ -97,10 +98,38 @@ public record QueueAdmission(
 
     private static QueueAdmission inherited(
             String queue, Function<String, @Nullable QueueSpec> queues) {
-        QueueAdmission own =
-                queues.apply(queue) instanceof QueueSpec spec ? spec.admission() : OPEN;
+        QueueSpec spec = queues.apply(queue);
+        QueueAdmission own = spec == null ? OPEN : spec.admission();
         int slash = queue.lastIndexOf('/');
-        return slash < 0 ? own : own.below(inherited(queue.substring(0, slash), queues));
+        if (slash < 0) {
+            return own;
+        }
+        QueueAdmission above = inherited(queue.substring(0, slash), queues);
+        return own.below(
+                spec == null || spec.noInherit().isEmpty()
+                        ? above
+                        : above.without(spec.noInherit()));
+    }
+
+    private QueueAdmission without(List<InheritedSetting> settings) {
+        QueueAdmissionBuilder rest = QueueAdmissionBuilder.builder(this);
+        for (InheritedSetting setting : settings) {
+            rest =
+                    switch (setting) {
+                        case MEMBERS -> rest.members(List.of());
+                        case NODES -> rest.nodes("");
+                        case PRIORITY -> rest.priority(OptionalInt.empty());
+                        case MAX_PRIORITY -> rest.maxPriority(OptionalInt.empty());
+                        case DEFAULT_TIME -> rest.defaultTimeMillis(0);
+                        case MAX_TIME -> rest.maxTimeMillis(0);
+                        case MAX_GRACE -> rest.maxGraceMillis(0);
+                        case MEMORY_PER_GPU -> rest.memoryMibPerGpu(0);
+                        case CPUS_PER_GPU -> rest.cpuMilliPerGpu(0);
+                        case MAX_WAITING_PER_USER -> rest.maxWaitingPerUser(0);
+                        case TIER, PROTECTED, IDLE_GPUS, POWER -> rest;
+                    };
+        }
+        return rest.build();
     }
 
     private QueueAdmission below(QueueAdmission above) {

@@ -16,6 +16,7 @@ import static io.stoker.model.SettingUnit.SELECTOR;
 
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.QueueLimitsBuilder;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.QueueTiers;
 import io.stoker.model.measure.IdleAction;
 import java.util.Map;
@@ -419,5 +420,15 @@ public final class QueueSettings {
                 .experimentKey("power")
                 .inPlan(false)
                 .label("watts per GPU");
+        rows.text(
+                        "noInherit",
+                        SettingUnit.TEXT,
+                        q -> InheritedSetting.text(q.noInherit()),
+                        (d, v) -> d.queue().noInherit(InheritedSetting.parse(v)))
+                .feature(ClusterFeature.QUEUE_NO_INHERIT)
+                .flag("--no-inherit LIST")
+                .help(
+                        "Settings that it does not take from the queues above, such as max-time,idle-gpus; or none.")
+                .label("not inherited");
     }
 }

@@ -3,8 +3,11 @@ package io.stoker.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.digest.DigestText;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.QueueTiers;
 import io.stoker.model.measure.IdleAction;
+import java.util.EnumSet;
+import java.util.List;
 
 /// A tenant's place: its share of the cluster and its limits.
 ///
@@ -35,6 +38,7 @@ import io.stoker.model.measure.IdleAction;
 /// @param protectsJobs whether its jobs, and those of the queues below, are never preempted
 /// @param idleGpusMillis see [io.stoker.model.feature.IdleRule]; 0 for the rule of the queue above
 /// @param powerWatts the `power` of jobs that set none; 0 for that of the queue above
+/// @param noInherit the settings that it does not take from the queues above
 @RecordBuilder
 public record QueueSpec(
         String name,
@@ -57,7 +61,8 @@ public record QueueSpec(
         boolean protectsJobs,
         long idleGpusMillis,
         IdleAction idleAction,
-        int powerWatts) {
+        int powerWatts,
+        List<InheritedSetting> noInherit) {
 
     /// No limit on what is borrowed or lent.
     public static final long UNLIMITED = -1;
@@ -82,6 +87,7 @@ public record QueueSpec(
 
     public QueueSpec {
         name = JobSpec.requireText("queue", name, 128);
+        noInherit = noInherit.isEmpty() ? List.of() : List.copyOf(EnumSet.copyOf(noInherit));
         require("weight", weight, 1, MAX_WEIGHT);
         require("tier", tier, 0, QueueTiers.MAX);
         if (idleGpusMillis != 0 && idleGpusMillis < MIN_IDLE_MILLIS) {
@@ -108,6 +114,54 @@ public record QueueSpec(
                     "queue.budgetWindowMillis: a budget and its window come together, found %d for a budget of %d"
                             .formatted(budgetWindowMillis, budgetGpuMillis));
         }
+    }
+
+    /// The constructor of release 0.4.0.
+    public QueueSpec(
+            String name,
+            boolean paused,
+            int weight,
+            long quotaGpuMilli,
+            long borrowGpuMilli,
+            long lendGpuMilli,
+            long maxGpuMilli,
+            int maxJobsRunning,
+            long maxGpuMilliPerUser,
+            int maxJobsPerUser,
+            long budgetGpuMillis,
+            long budgetWindowMillis,
+            String order,
+            String place,
+            QueueLimits limits,
+            QueueAdmission admission,
+            int tier,
+            boolean protectsJobs,
+            long idleGpusMillis,
+            IdleAction idleAction,
+            int powerWatts) {
+        this(
+                name,
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuMillis,
+                budgetWindowMillis,
+                order,
+                place,
+                limits,
+                admission,
+                tier,
+                protectsJobs,
+                idleGpusMillis,
+                idleAction,
+                powerWatts,
+                List.of());
     }
 
     /// The constructor of release 0.3.0.

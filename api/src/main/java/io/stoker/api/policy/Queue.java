@@ -5,6 +5,7 @@ import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import io.stoker.api.schema.Values;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A queue with its quota, limits and load.")
@@ -39,7 +40,65 @@ public record Queue(
                             "how long all GPUs of a job are idle before it is warned; 0 for the rule of the queue above")
                     double idleGpusSeconds,
             @Values({"warn", "requeue", "cancel"}) String idleAction,
-            @Doc("of each GPU, for jobs that set no power") int powerWatts) {
+            @Doc("of each GPU, for jobs that set no power") int powerWatts,
+            @Doc("settings that it does not take from the queues above, or `none`")
+                    String noInherit) {
+
+        /// The constructor of release 0.4.0.
+        public Spec(
+                boolean paused,
+                int weight,
+                long quotaGpuMilli,
+                long borrowGpuMilli,
+                long lendGpuMilli,
+                long maxGpuMilli,
+                int maxJobsRunning,
+                long maxGpuMilliPerUser,
+                int maxJobsPerUser,
+                double budgetGpuSeconds,
+                double budgetWindowSeconds,
+                String order,
+                String place,
+                double budgetDollars,
+                double dollarWindowSeconds,
+                long maxMemoryMib,
+                long maxNetworkMbps,
+                long maxStorageMib,
+                @Nullable AdmissionRules admission,
+                @Nullable Boolean hardBudget,
+                int tier,
+                boolean protected_,
+                double idleGpusSeconds,
+                String idleAction,
+                int powerWatts) {
+            this(
+                    paused,
+                    weight,
+                    quotaGpuMilli,
+                    borrowGpuMilli,
+                    lendGpuMilli,
+                    maxGpuMilli,
+                    maxJobsRunning,
+                    maxGpuMilliPerUser,
+                    maxJobsPerUser,
+                    budgetGpuSeconds,
+                    budgetWindowSeconds,
+                    order,
+                    place,
+                    budgetDollars,
+                    dollarWindowSeconds,
+                    maxMemoryMib,
+                    maxNetworkMbps,
+                    maxStorageMib,
+                    admission,
+                    hardBudget,
+                    tier,
+                    protected_,
+                    idleGpusSeconds,
+                    idleAction,
+                    powerWatts,
+                    "none");
+        }
 
         /// The constructor of release 0.3.0.
         public Spec(
@@ -198,7 +257,50 @@ public record Queue(
             long heldNetworkMbps,
             @Doc("scratch space that is held, and the newest checkpoints of unfinished jobs")
                     long storageMib,
-            @Doc("in effect, with those of the queues above") @Nullable AdmissionRules admission) {
+            @Doc("in effect, with those of the queues above") @Nullable AdmissionRules admission,
+            List<InheritedValue> inherited) {
+
+        /// The constructor of release 0.4.0.
+        public Status(
+                int pending,
+                int scheduled,
+                int running,
+                int finished,
+                int held,
+                long heldGpuMilli,
+                long borrowedGpuMilli,
+                long pendingGpuMilli,
+                long recentGpuMilli,
+                double spentGpuSeconds,
+                @Nullable String budgetRefillsAt,
+                @Nullable Double oldestPendingSeconds,
+                @Nullable Double spentDollars,
+                @Nullable String dollarsRefillAt,
+                long heldMemoryMib,
+                long heldNetworkMbps,
+                long storageMib,
+                @Nullable AdmissionRules admission) {
+            this(
+                    pending,
+                    scheduled,
+                    running,
+                    finished,
+                    held,
+                    heldGpuMilli,
+                    borrowedGpuMilli,
+                    pendingGpuMilli,
+                    recentGpuMilli,
+                    spentGpuSeconds,
+                    budgetRefillsAt,
+                    oldestPendingSeconds,
+                    spentDollars,
+                    dollarsRefillAt,
+                    heldMemoryMib,
+                    heldNetworkMbps,
+                    storageMib,
+                    admission,
+                    List.of());
+        }
 
         /// Without admission rules.
         public Status(

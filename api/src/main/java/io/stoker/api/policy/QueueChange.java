@@ -37,7 +37,67 @@ public record QueueChange(
         @Nullable Boolean protected_,
         @Nullable Double idleGpusSeconds,
         @Values({"warn", "requeue", "cancel"}) @Nullable String idleAction,
-        @Range(min = 0, max = 10_000) @Nullable Integer powerWatts) {
+        @Range(min = 0, max = 10_000) @Nullable Integer powerWatts,
+        @Doc("settings not to take from the queues above, such as `max-time,idle-gpus`; or `none`")
+                @Nullable String noInherit) {
+
+    /// The constructor of release 0.4.0.
+    public QueueChange(
+            @Nullable Boolean paused,
+            @Nullable Integer weight,
+            @Nullable Long quotaGpuMilli,
+            @Nullable Long borrowGpuMilli,
+            @Nullable Long lendGpuMilli,
+            @Nullable Long maxGpuMilli,
+            @Nullable Integer maxJobsRunning,
+            @Nullable Long maxGpuMilliPerUser,
+            @Nullable Integer maxJobsPerUser,
+            @Nullable Double budgetGpuSeconds,
+            @Nullable Double budgetWindowSeconds,
+            @Nullable String order,
+            @Nullable String place,
+            @Nullable Boolean belowUse,
+            @Nullable Double budgetDollars,
+            @Nullable Double dollarWindowSeconds,
+            @Nullable Long maxMemoryMib,
+            @Nullable Long maxNetworkMbps,
+            @Nullable Long maxStorageMib,
+            @Nullable AdmissionChange admission,
+            @Nullable Boolean hardBudget,
+            @Nullable Integer tier,
+            @Nullable Boolean protected_,
+            @Nullable Double idleGpusSeconds,
+            @Nullable String idleAction,
+            @Nullable Integer powerWatts) {
+        this(
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuSeconds,
+                budgetWindowSeconds,
+                order,
+                place,
+                belowUse,
+                budgetDollars,
+                dollarWindowSeconds,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                admission,
+                hardBudget,
+                tier,
+                protected_,
+                idleGpusSeconds,
+                idleAction,
+                powerWatts,
+                null);
+    }
 
     /// The constructor of release 0.3.0.
     public QueueChange(

@@ -6,6 +6,7 @@ import io.stoker.model.QueueSettings;
 import io.stoker.model.SettingRow;
 import io.stoker.model.SettingTable;
 import io.stoker.model.SettingUnit;
+import io.stoker.model.feature.InheritedSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ record SettingDraw(Choices draw) {
 
     /// A free text has no range, and the simulated nodes of a pool are fixed.
     private static boolean isDrawn(SettingRow row) {
-        return row.unit() != SettingUnit.TEXT
+        return (row.unit() != SettingUnit.TEXT || row.key().equals("noInherit"))
                 && row.unit() != SettingUnit.HOSTS
                 && !row.key().equals("max")
                 && !PoolSettings.SHAPE.contains(row.key());
@@ -55,7 +56,12 @@ record SettingDraw(Choices draw) {
             case PRIORITY -> 100 * few;
             case MEMBERS -> "u" + few;
             case SELECTOR -> draw.selector();
-            case POLICY, TEXT, HOSTS -> draw.oneOf("fifo", "spread", "");
+            case TEXT ->
+                    InheritedSetting.text(
+                            Stream.of(InheritedSetting.values())
+                                    .filter(_ -> draw.chance(0.5))
+                                    .toList());
+            case POLICY, HOSTS -> draw.oneOf("fifo", "spread", "");
         };
     }
 }

@@ -64,6 +64,6 @@ public final class SettingOptions {
 
     public <T> T as(Class<T> type) {
         body.putAll(groups);
-        return RecordJson.read(RecordJson.write(body), type);
+        return RecordJson.readRequest(RecordJson.write(body), type);
     }
 }

@@ -15,9 +15,9 @@ import io.stoker.model.Rejection;
 import io.stoker.model.Role;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.PodJob;
-import io.stoker.model.feature.QueueTiers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -109,9 +109,7 @@ public final class JobAdmission {
     }
 
     private static JobSpec withPower(ClusterState state, JobSpec job) {
-        QueueSpec queue =
-                QueueTiers.nearest(job, state.queues()::get, one -> one.powerWatts() > 0)
-                        .orElse(null);
+        QueueSpec queue = InheritedSetting.POWER.source(job, state.queues()::get).orElse(null);
         if (queue == null || job.workload().standsForPods()) {
             return job;
         }

@@ -8,6 +8,7 @@ import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.TimeRules;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Optional;
 
@@ -37,7 +38,10 @@ record QueueMerge(ClusterState state, ChangeSettings change) {
         long maxMillis =
                 change.number("admission.maxTimeSeconds", known.admission().maxTimeMillis());
         int slash = known.name().lastIndexOf('/');
-        if (maxMillis == 0 && slash > 0 && change.values().containsKey(DEFAULT_TIME)) {
+        if (maxMillis == 0
+                && slash > 0
+                && change.values().containsKey(DEFAULT_TIME)
+                && inheritsMaxTime(known)) {
             maxMillis =
                     QueueAdmission.of(known.name().substring(0, slash), state.queues()::get)
                             .maxTimeMillis();
@@ -51,6 +55,12 @@ record QueueMerge(ClusterState state, ChangeSettings change) {
                         .formatted(
                                 TimeRules.limitText(maxMillis),
                                 TimeRules.limitText(defaultMillis)));
+    }
+
+    private boolean inheritsMaxTime(QueueSpec known) {
+        String list = change.values().get("noInherit");
+        return !(list == null ? known.noInherit() : InheritedSetting.parse(list))
+                .contains(InheritedSetting.MAX_TIME);
     }
 
     /// A mistyped number could get running jobs preempted.

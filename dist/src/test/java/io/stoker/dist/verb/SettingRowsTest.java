@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.control.Input;
-import io.stoker.dist.Shell;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySettings;
 import io.stoker.model.PolicySpec;
@@ -19,13 +17,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.SettingRow;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
-import io.stoker.protocol.net.FreePorts;
-import io.stoker.server.api.HttpFaces;
-import io.stoker.server.http.pipeline.HttpConfig;
-import io.stoker.server.metrics.Metrics;
-import io.stoker.server.port.JournalPort;
 import io.stoker.server.shell.LiveShell;
-import io.stoker.server.shell.ShellConfig;
 import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.plan.PlanSource;
 import io.stoker.simulator.edge.trace.TraceFolder;
@@ -34,11 +26,9 @@ import io.stoker.spec.document.SettingText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,24 +41,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SettingRowsTest {
     @TempDir private static Path folder;
     private static LiveShell controller;
-    private static Metrics metrics;
-    private static HttpFaces server;
-    private static Shell shell;
+    private static MemoryController cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        controller = LiveShell.start(ShellConfig.DEFAULT, InstantSource.system());
-        controller.attach(new MemoryJournal());
-        controller.leading(true, 1);
-        controller.propose(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST)).join();
-        metrics = Metrics.of(controller, "0");
-        server =
-                HttpFaces.start(
-                        HttpConfig.loopback(FreePorts.next(), "0"),
-                        controller,
-                        Optional.empty(),
-                        metrics);
-        shell = new Shell(folder).set("STOKER_SERVER", "http://127.0.0.1:" + server.port());
+        cluster = new MemoryController(folder);
+        controller = cluster.controller;
         // A plan needs a node and a job.
         controller.tell(new Input.PausePlanning(Long.MAX_VALUE));
         NodeSpec node = NodeSpec.simulated("n1", 8, "H100").withRealm(Realm.REAL);
@@ -81,9 +59,7 @@ class SettingRowsTest {
 
     @AfterAll
     static void stop() {
-        server.close();
-        metrics.close();
-        controller.close();
+        cluster.close();
     }
 
     static Stream<SettingRow> queueRows() {
@@ -165,9 +141,11 @@ class SettingRowsTest {
                 : 1;
     }
 
-    private static String sample(SettingRow row) {
+    static String sample(SettingRow row) {
         var names =
                 Map.of(
+                        "noInherit",
+                        "tier,power",
                         "order",
                         "sjf",
                         "place",
@@ -236,27 +214,6 @@ class SettingRowsTest {
     }
 
     private static String run(String line) {
-        Shell.Ran ran = shell.run(line.split(" "));
-        assertThat(ran.code()).as(ran.err()).isZero();
-        return ran.out();
-    }
-
-    private static final class MemoryJournal implements JournalPort {
-        private long nextIndex = 1;
-
-        @Override
-        public CompletableFuture<?> append(List<Command> commands, long[] requestIds) {
-            controller.committed(nextIndex, commands, requestIds);
-            nextIndex += commands.size();
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public long sizeBytes() {
-            return 0;
-        }
-
-        @Override
-        public void close() {}
+        return cluster.run(line);
     }
 }

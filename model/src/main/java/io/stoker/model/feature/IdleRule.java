@@ -25,7 +25,8 @@ public record IdleRule(String queue, long millis, IdleAction action) {
         if (job.labels().containsKey(ReplicaTemplate.SERVICE)) {
             return Optional.empty();
         }
-        return QueueTiers.nearest(job, queues, one -> one.idleGpusMillis() > 0)
+        return InheritedSetting.IDLE_GPUS
+                .source(job, queues)
                 .map(one -> new IdleRule(one.name(), one.idleGpusMillis(), one.idleAction()));
     }
 

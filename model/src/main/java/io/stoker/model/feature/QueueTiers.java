@@ -2,9 +2,7 @@ package io.stoker.model.feature;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What a job inherits from its [JobQueues] and the queues above them. A higher tier goes first,
@@ -26,7 +24,7 @@ public final class QueueTiers {
     }
 
     public static int of(String queue, Function<String, @Nullable QueueSpec> queues) {
-        return nearest(queue, queues, one -> one.tier() > 0).map(QueueSpec::tier).orElse(0);
+        return InheritedSetting.TIER.source(queue, queues).map(QueueSpec::tier).orElse(0);
     }
 
     public static boolean isProtected(JobSpec job, Function<String, @Nullable QueueSpec> queues) {
@@ -34,32 +32,6 @@ public final class QueueTiers {
     }
 
     public static boolean isProtected(String queue, Function<String, @Nullable QueueSpec> queues) {
-        return nearest(queue, queues, QueueSpec::protectsJobs).isPresent();
-    }
-
-    /// {@return the queue, or else the nearest above it, that has a setting}
-    public static Optional<QueueSpec> nearest(
-            String queue,
-            Function<String, @Nullable QueueSpec> queues,
-            Predicate<QueueSpec> isSet) {
-        for (int end = queue.length(); end > 0; end = queue.lastIndexOf('/', end - 1)) {
-            if (queues.apply(queue.substring(0, end)) instanceof QueueSpec spec
-                    && isSet.test(spec)) {
-                return Optional.of(spec);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /// {@return the same for the first of a job's queues that has one}
-    public static Optional<QueueSpec> nearest(
-            JobSpec job, Function<String, @Nullable QueueSpec> queues, Predicate<QueueSpec> isSet) {
-        for (String queue : JobQueues.of(job)) {
-            Optional<QueueSpec> found = nearest(queue, queues, isSet);
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.empty();
+        return InheritedSetting.PROTECTED.source(queue, queues).isPresent();
     }
 }

@@ -153,7 +153,9 @@ public final class Tenants {
 
     private void countTiers(QueueSpec before, QueueSpec after) {
         paused += Boolean.compare(after.paused(), before.paused());
-        if (before.tier() != after.tier() || before.protectsJobs() != after.protectsJobs()) {
+        if (before.tier() != after.tier()
+                || before.protectsJobs() != after.protectsJobs()
+                || !before.noInherit().equals(after.noInherit())) {
             withTier += Integer.signum(after.tier()) - Integer.signum(before.tier());
             withProtection += Boolean.compare(after.protectsJobs(), before.protectsJobs());
             tiersVersion++;

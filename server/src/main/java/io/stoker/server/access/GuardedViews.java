@@ -31,6 +31,7 @@ import io.stoker.model.Subject;
 import io.stoker.model.TopologyEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserEvent;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.model.measure.WorkerTotal;
 import io.stoker.scheduler.CycleReport;
@@ -235,6 +236,11 @@ final class GuardedViews implements Views {
     @Override
     public User user(String name) {
         return all.user(name);
+    }
+
+    @Override
+    public Optional<QueueSpec> sourceOf(InheritedSetting setting, String queue) {
+        return all.sourceOf(setting, queue);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.stoker.model.UseEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserSecret;
 import io.stoker.model.edge.RetryLock;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
@@ -451,6 +452,11 @@ public final class ViewStore implements Views {
     @Override
     public User user(String name) {
         return shown.ofKind(User.KIND).get(name) instanceof User user ? user : User.named(name);
+    }
+
+    @Override
+    public Optional<QueueSpec> sourceOf(InheritedSetting setting, String queue) {
+        return setting.source(queue, shown.queues::get);
     }
 
     @Override

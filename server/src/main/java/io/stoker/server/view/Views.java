@@ -32,6 +32,7 @@ import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.User;
 import io.stoker.model.cost.Prices;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.model.measure.WorkerTotal;
@@ -197,6 +198,17 @@ public interface Views {
 
     /// {@return the admission rules in effect in a queue}
     QueueAdmission admission(String queue);
+
+    /// {@return the queue whose value of a setting applies in a queue: itself, or one above it}
+    default Optional<QueueSpec> sourceOf(InheritedSetting setting, String queue) {
+        return setting.source(
+                queue,
+                name ->
+                        queues().stream()
+                                .filter(one -> one.name().equals(name))
+                                .findAny()
+                                .orElse(null));
+    }
 
     /// {@return the queues whose own members include a user} Those that name the user come first.
     default List<String> queuesOf(String user) {

@@ -60,6 +60,7 @@ final class QueueText {
         if (status.admission() != null) {
             lines.addAll(AdmissionText.lines(status.admission()));
         }
+        lines.addAll(InheritanceText.lines(queue));
         String mode = Boolean.TRUE.equals(spec.hardBudget()) ? " (hard)" : "";
         if (spec.budgetGpuSeconds() > 0) {
             lines.add("  budget   " + budget(spec, status) + mode);

@@ -114,7 +114,9 @@ public final class QueueVerb {
                 requireChange(wanted);
                 client.queues().get(queue);
             }
-            print(arguments, session, client.queues().put(queue, wanted));
+            Reply<Queue> changed = client.queues().put(queue, wanted);
+            print(arguments, session, changed);
+            InheritanceText.warning(changed.value(), arguments::has).ifPresent(session::say);
             return ExitCode.OK;
         }
 

@@ -3,6 +3,7 @@ package io.stoker.server.api.policy;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.NamedMetadata;
+import io.stoker.api.policy.InheritedValue;
 import io.stoker.api.policy.Queue;
 import io.stoker.api.policy.QueueChange;
 import io.stoker.model.AccessRole;
@@ -14,6 +15,8 @@ import io.stoker.model.JobState;
 import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
+import io.stoker.model.SettingRow;
+import io.stoker.model.feature.InheritedSetting;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.api.job.JobShape;
@@ -35,6 +38,8 @@ import io.stoker.server.http.Route;
 import io.stoker.server.http.SettingFields;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.SettingText;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -234,7 +239,29 @@ public final class QueueRoutes implements ResourceApi {
                 use.map(QueueUse::networkMbps).orElse(0L),
                 use.map(QueueUse::storageMib).orElse(0L),
                 AdmissionFields.shown(
-                        queue.toBuilder().admission(views.admission(queue.name())).build()));
+                        queue.toBuilder().admission(views.admission(queue.name())).build()),
+                inherited(queue));
+    }
+
+    private List<InheritedValue> inherited(QueueSpec queue) {
+        List<InheritedValue> values = new ArrayList<>();
+        for (InheritedSetting setting : InheritedSetting.values()) {
+            if (views.sourceOf(setting, queue.name()).orElse(null) instanceof QueueSpec above
+                    && !above.name().equals(queue.name())) {
+                SettingRow row = QueueSettings.TABLE.row(setting.key());
+                values.add(
+                        new InheritedValue(
+                                setting.word(),
+                                SettingText.format(row, QueueSettings.TABLE.get(above, row)),
+                                above.name()));
+                if (setting == InheritedSetting.IDLE_GPUS) {
+                    values.add(
+                            new InheritedValue(
+                                    "idle-action", above.idleAction().word(), above.name()));
+                }
+            }
+        }
+        return values;
     }
 
     /// {@return what a queue and those below it hold beyond their quotas}
