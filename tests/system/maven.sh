@@ -4,6 +4,8 @@
 #        tests/system/maven.sh full [ARGUMENT...]     all quick tests, with arguments for Maven such as -pl model -am
 # piece: sample 240s alone
 # piece: full 1000s alone full
+# reads: */src/test/java
+# only: full *pom.xml .mvn tests/testing/jvm.args tests/testing/src/main
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

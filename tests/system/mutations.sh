@@ -4,6 +4,8 @@
 # usage: tests/system/mutations.sh [agent|server [CLASS]]      the report is MODULE/target/pit/index.html
 # piece: agent 180s shared agent
 # piece: server 420s shared server
+# only: agent agent python pom.xml model spec protocol trust tests/testing tests/system/mutations
+# only: server server api control scheduler raft pom.xml model spec protocol trust tests/testing tests/system/mutations
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"

@@ -96,7 +96,7 @@ class SuiteInputsTest {
 
         assertThat(checkout.run(search).output()).contains("real-parts.sh");
         assertThat(
-                        checkout.run(search + " | xargs grep -LE '^# (reads|only): .*src/test'")
+                        checkout.run(search + " | xargs grep -LE '^# (reads: .*src/test|only: )'")
                                 .output())
                 .isEmpty();
     }
