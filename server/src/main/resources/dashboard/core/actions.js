@@ -23,7 +23,7 @@ export async function onJobs(verb, jobs) {
     });
     if (!agreed) return false;
   }
-  const body = verb === 'cancel' || verb === 'requeue' ? REASON : {};
+  const body = { cancel: REASON, requeue: { ...REASON, ifRunning: true } }[verb] ?? {};
   return attempt(`${what} ${WORDS[verb]}`, () => Promise.all(ids.map((id) => job(id, verb, body))));
 }
 

@@ -2,6 +2,7 @@ package io.stoker.client;
 
 import io.stoker.api.CancelRequest;
 import io.stoker.api.ReasonRequest;
+import io.stoker.api.RequeueRequest;
 import io.stoker.api.array.TaskSummary;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.explain.Why;
@@ -57,6 +58,11 @@ public final class Jobs extends Resources<Job> {
 
     public Reply<Job> requeue(String id, @Nullable String reason) {
         return action(id, "requeue", new ReasonRequest(reason));
+    }
+
+    /// The reply's warnings name the checkpoints that are left behind.
+    public Reply<Job> requeueWith(String id, RequeueRequest request) {
+        return action(id, "requeue", request);
     }
 
     public Reply<Job> update(String id, JobUpdate update) {

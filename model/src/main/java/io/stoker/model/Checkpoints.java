@@ -1,6 +1,7 @@
 package io.stoker.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -13,12 +14,14 @@ import java.util.Optional;
 /// @param heard the newest reports, oldest first, whatever they said; a part that leaves a
 ///   checkpoint partial is not among them
 /// @param asked what it was asked for and has not answered yet
+/// @param discardedEpoch nothing that attempts up to this one saved is loaded; 0 if all counts
 @RecordBuilder
 public record Checkpoints(
         Optional<Saved> newest,
         Optional<Partial> partial,
         List<Heard> heard,
-        Optional<Asked> asked) {
+        Optional<Asked> asked,
+        long discardedEpoch) {
 
     /// Reports that are kept.
     public static final int MOST_HEARD = 12;
@@ -29,6 +32,24 @@ public record Checkpoints(
 
     public Checkpoints {
         heard = List.copyOf(heard);
+    }
+
+    public Checkpoints(
+            Optional<Saved> newest,
+            Optional<Partial> partial,
+            List<Heard> heard,
+            Optional<Asked> asked) {
+        this(newest, partial, heard, asked, 0);
+    }
+
+    /// {@return no checkpoints, now or later, of the attempts up to this one}
+    public static Checkpoints discardedThrough(long epoch) {
+        return CheckpointsBuilder.builder(NONE).discardedEpoch(epoch).build();
+    }
+
+    @Override
+    public String toString() {
+        return new DigestText(this, CheckpointsBuilder.stream(this), "discardedEpoch").toString();
     }
 
     /// A whole checkpoint.
@@ -136,7 +157,11 @@ public record Checkpoints(
                         merged.bytes(),
                         merged.tookMillis());
         return new Checkpoints(
-                Optional.of(whole), Optional.empty(), andOneMore(one), stillAsked(one));
+                Optional.of(whole),
+                Optional.empty(),
+                andOneMore(one),
+                stillAsked(one),
+                discardedEpoch);
     }
 
     /// After an outage each node tells of several checkpoints at once: older ones of one node must

@@ -162,7 +162,8 @@ public enum ClusterFeature {
     KUBERNETES_DRAINS(17),
     LOWERED_SIZE_RETRIES(17),
     RESERVED_NAMES(17),
-    QUEUE_NO_INHERIT(17, "queues with noInherit");
+    QUEUE_NO_INHERIT(17, "queues with noInherit"),
+    RESUME_CHOICES(17, "requeues with resume or restart");
 
     /// The level of each release, from which a cluster may be upgraded.
     public static final List<Integer> RELEASED_LEVELS = List.of(2, 7, 14, 15, 16);

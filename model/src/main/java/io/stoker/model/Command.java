@@ -95,13 +95,24 @@ public sealed interface Command
     record ReleaseJob(long at, long jobId, String by) implements JobCommand {}
 
     /// Stops a live attempt and puts the job back into its queue.
-    record RequeueJob(long at, long jobId, String by, String reason) implements JobCommand {}
+    record RequeueJob(long at, long jobId, String by, String reason, ResumeChoice choice)
+            implements JobCommand {
+        public RequeueJob(long at, long jobId, String by, String reason) {
+            this(at, jobId, by, reason, ResumeChoice.DEFAULT);
+        }
+    }
 
     /// Puts a job that has ended back into its queue; of an array, its ended tasks.
     ///
     /// @param failedOnly whether an array's completed tasks stay as they are
-    record ReopenJob(long at, long jobId, boolean held, String by, boolean failedOnly)
+    record ReopenJob(
+            long at, long jobId, boolean held, String by, boolean failedOnly, ResumeChoice choice)
             implements JobCommand {
+        /// The constructor of release 0.4.0.
+        public ReopenJob(long at, long jobId, boolean held, String by, boolean failedOnly) {
+            this(at, jobId, held, by, failedOnly, ResumeChoice.DEFAULT);
+        }
+
         /// The constructor of release 0.3.0.
         public ReopenJob(long at, long jobId, boolean held, String by) {
             this(at, jobId, held, by, false);

@@ -69,6 +69,7 @@ public sealed interface Event
                     CheckpointReported,
                     CheckpointAsked,
                     CheckpointMissed,
+                    CheckpointsDiscarded,
                     StragglerFound,
                     AttemptEnded,
                     AllocationReleased,
@@ -318,8 +319,7 @@ public sealed interface Event
     /// A worker saved a checkpoint, or a part of one, or did not.
     ///
     /// @param number the node's number for the report
-    /// @param complete whether the job has a new whole checkpoint now, from which its next attempt
-    ///   goes on
+    /// @param complete whether the job has a new whole checkpoint now, for its next attempt
     /// @param why what it was saved for
     record CheckpointReported(
             long jobId,

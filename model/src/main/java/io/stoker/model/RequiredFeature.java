@@ -58,6 +58,10 @@ public final class RequiredFeature {
             case Command.FreeMemory _ -> ClusterFeature.MEMORY_RELEASES;
             case Command.RemoveNotifications _ -> ClusterFeature.STORED_NOTIFICATIONS;
             case Command.ForceCancelJob _ -> ClusterFeature.FORCED_CANCELLATIONS;
+            case Command.RequeueJob c when c.choice() != ResumeChoice.DEFAULT ->
+                    ClusterFeature.RESUME_CHOICES;
+            case Command.ReopenJob c when c.choice() != ResumeChoice.DEFAULT ->
+                    ClusterFeature.RESUME_CHOICES;
             case Command.ReopenJob c ->
                     c.failedOnly() ? ClusterFeature.RERUNS : ClusterFeature.ENDED_JOB_REQUEUES;
             case Command.AmendJob _ -> ClusterFeature.JOB_AMENDMENTS;

@@ -128,7 +128,7 @@ public final class CheckpointCodec {
     }
 
     static CheckpointsRecord encode(Checkpoints checkpoints) {
-        var record = CheckpointsRecord.newBuilder();
+        var record = CheckpointsRecord.newBuilder().setDiscardedEpoch(checkpoints.discardedEpoch());
         checkpoints.newest().ifPresent(newest -> record.setNewest(encode(newest)));
         checkpoints.partial().ifPresent(partial -> record.setPartial(encode(partial)));
         for (Checkpoints.Heard one : checkpoints.heard()) {
@@ -208,7 +208,8 @@ public final class CheckpointCodec {
                 record.hasNewest() ? Optional.of(decode(record.getNewest())) : Optional.empty(),
                 record.hasPartial() ? Optional.of(decode(record.getPartial())) : Optional.empty(),
                 heard,
-                record.hasAsked() ? Optional.of(decode(record.getAsked())) : Optional.empty());
+                record.hasAsked() ? Optional.of(decode(record.getAsked())) : Optional.empty(),
+                record.getDiscardedEpoch());
     }
 
     private static Checkpoints.Saved decode(CheckpointsRecord.Saved record) {

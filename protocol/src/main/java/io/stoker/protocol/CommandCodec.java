@@ -174,12 +174,7 @@ public final class CommandCodec {
                             CommandRecord.ReleaseJob.newBuilder()
                                     .setJobId(c.jobId())
                                     .setBy(c.by()));
-            case Command.RequeueJob c ->
-                    record.setRequeueJob(
-                            CommandRecord.RequeueJob.newBuilder()
-                                    .setJobId(c.jobId())
-                                    .setBy(c.by())
-                                    .setReason(c.reason()));
+            case Command.RequeueJob c -> record.setRequeueJob(JobUpdateCodec.encode(c));
             case Command.SetNodeSelector c -> record.setSetNodeSelector(JobUpdateCodec.encode(c));
             case Command.UpdateJob c -> record.setUpdateJob(JobUpdateCodec.encode(c));
             case PodCommand c -> record.setPod(JobUpdateCodec.encode(c));
@@ -441,10 +436,7 @@ public final class CommandCodec {
             case RELEASE_JOB ->
                     new Command.ReleaseJob(
                             at, record.getReleaseJob().getJobId(), record.getReleaseJob().getBy());
-            case REQUEUE_JOB -> {
-                var body = record.getRequeueJob();
-                yield new Command.RequeueJob(at, body.getJobId(), body.getBy(), body.getReason());
-            }
+            case REQUEUE_JOB -> JobUpdateCodec.decode(at, record.getRequeueJob());
             case SET_PRIORITY -> {
                 var body = record.getSetPriority();
                 yield new Command.SetPriority(

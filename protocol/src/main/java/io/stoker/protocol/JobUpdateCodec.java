@@ -2,6 +2,7 @@ package io.stoker.protocol;
 
 import io.stoker.model.Command;
 import io.stoker.model.PodCommand;
+import io.stoker.model.ResumeChoice;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.PodCommandRecord;
 import java.util.Optional;
@@ -116,16 +117,51 @@ final class JobUpdateCodec {
     }
 
     static CommandRecord.ReopenJob.Builder encode(Command.ReopenJob c) {
-        return CommandRecord.ReopenJob.newBuilder()
-                .setJobId(c.jobId())
-                .setHeld(c.held())
-                .setFailedOnly(c.failedOnly())
-                .setBy(c.by());
+        var record =
+                CommandRecord.ReopenJob.newBuilder()
+                        .setJobId(c.jobId())
+                        .setHeld(c.held())
+                        .setFailedOnly(c.failedOnly())
+                        .setBy(c.by());
+        return c.choice() == ResumeChoice.DEFAULT
+                ? record
+                : record.setResumes(c.choice() == ResumeChoice.RESUME);
+    }
+
+    static CommandRecord.RequeueJob.Builder encode(Command.RequeueJob c) {
+        var record =
+                CommandRecord.RequeueJob.newBuilder()
+                        .setJobId(c.jobId())
+                        .setBy(c.by())
+                        .setReason(c.reason());
+        return c.choice() == ResumeChoice.DEFAULT
+                ? record
+                : record.setResumes(c.choice() == ResumeChoice.RESUME);
+    }
+
+    static Command decode(long at, CommandRecord.RequeueJob body) {
+        return new Command.RequeueJob(
+                at,
+                body.getJobId(),
+                body.getBy(),
+                body.getReason(),
+                choice(body.hasResumes(), body.getResumes()));
+    }
+
+    private static ResumeChoice choice(boolean chosen, boolean resumes) {
+        return !chosen
+                ? ResumeChoice.DEFAULT
+                : resumes ? ResumeChoice.RESUME : ResumeChoice.RESTART;
     }
 
     static Command decode(long at, CommandRecord.ReopenJob body) {
         return new Command.ReopenJob(
-                at, body.getJobId(), body.getHeld(), body.getBy(), body.getFailedOnly());
+                at,
+                body.getJobId(),
+                body.getHeld(),
+                body.getBy(),
+                body.getFailedOnly(),
+                choice(body.hasResumes(), body.getResumes()));
     }
 
     static CommandRecord.AmendJob.Builder encode(Command.AmendJob c) {

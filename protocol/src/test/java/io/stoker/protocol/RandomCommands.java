@@ -12,6 +12,7 @@ import io.stoker.model.Level;
 import io.stoker.model.Plan;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.Resize;
+import io.stoker.model.ResumeChoice;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.SaveReason;
 import io.stoker.model.SecretCommand;
@@ -110,7 +111,12 @@ final class RandomCommands extends RandomCluster {
                     at % 2 == 0
                             ? new Command.HoldJob(at, number(), text(0, 9))
                             : new Command.ReopenJob(
-                                    at, number(), at % 3 == 0, text(0, 9), at % 5 == 0);
+                                    at,
+                                    number(),
+                                    at % 3 == 0,
+                                    text(0, 9),
+                                    at % 5 == 0,
+                                    ResumeChoice.values()[Math.floorMod(at / 7, 3)]);
             case 3 ->
                     at % 2 == 0
                             ? new Command.ReleaseJob(at, number(), text(0, 9))

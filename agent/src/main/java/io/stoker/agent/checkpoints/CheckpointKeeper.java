@@ -20,6 +20,7 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;
+import io.stoker.protocol.proto.JobsOver;
 import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
@@ -223,7 +224,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                                 tell();
                                 tidy();
                             });
-            case JOBS_OVER -> jobsOver(message.getJobsOver().getJobIdsList());
+            case JOBS_OVER -> jobsOver(message.getJobsOver());
             case START -> prepare(message.getStart(), running);
             case STOP -> stop(message.getStop());
             default -> {}
@@ -266,7 +267,8 @@ public final class CheckpointKeeper implements AutoCloseable {
                         CheckpointsKept.newBuilder().setEndpoint(listening.endpoint());
                 store.wanted().forEach(kept -> all.addKept(wire(kept)));
                 queue.all().forEach(saved -> all.addKept(wire(saved.origin())));
-                controller.accept(all.setTraffic(traffic()).build());
+                controller.accept(
+                        all.addAllEndedIds(store.endedJobs()).setTraffic(traffic()).build());
             }
         });
     }
@@ -372,22 +374,33 @@ public final class CheckpointKeeper implements AutoCloseable {
         }
     }
 
-    private void jobsOver(List<Long> jobs) {
+    private void jobsOver(JobsOver jobs) {
         background.execute(() -> {
-            for (long job : jobs) {
+            for (long job : jobs.getJobIdsList()) {
                 returns.remove(job);
                 lateParts.keySet().removeIf(key -> key.jobId() == job);
-                try {
-                    store.jobOver(job);
-                } catch (IOException later) {
-                    if (background.isShutdown()) {
-                        return; // The next agent is told again.
-                    }
-                    LOG.warn("job {}: its end could not be recorded", job, later);
-                }
+                record(job, () -> store.jobOver(job, jobs.getUnfinishedIdsList().contains(job)));
             }
+            jobs.getReopenedIdsList().forEach(job -> record(job, () -> store.jobReopened(job)));
             tell();
         });
+    }
+
+    private interface StoreChange {
+        void run() throws IOException;
+    }
+
+    /// The controller repeats what is not recorded, also to the next agent.
+    private void record(long job, StoreChange change) {
+        try {
+            if (!background.isShutdown()) {
+                change.run();
+            }
+        } catch (IOException later) {
+            if (!background.isShutdown()) {
+                LOG.warn("job {}: whether it has ended could not be recorded", job, later);
+            }
+        }
     }
 
     /// Begins to put back what an attempt goes on from, once for all of its workers on this node. A

@@ -395,13 +395,40 @@ public final class CheckpointStore {
     /// Says that a job is over: its checkpoints go after a while. Saying so again, even while the
     /// first word is being written down, changes nothing.
     public void jobOver(long jobId) throws IOException {
+        jobOver(jobId, false);
+    }
+
+    /// @param unfinished whether somebody is likely to resume it, so that they stay longer
+    public void jobOver(long jobId, boolean unfinished) throws IOException {
+        // The stored time is the one from which the usual retention counts.
+        long extraMillis =
+                unfinished
+                        ? Math.max(
+                                0, Retention.UNFINISHED_MILLIS - settings.retention().endedMillis())
+                        : 0;
         synchronized (ending) {
             if (!kept(jobId).isEmpty() && shelves.endedAt(jobId).isEmpty()) {
                 try (Shelves.Shelf shelf = shelves.use(jobId)) {
-                    shelf.end(clock.millis());
+                    shelf.end(clock.millis() + extraMillis);
                 }
             }
         }
+    }
+
+    /// A job that was over runs again, so its old and new checkpoints are kept and listed.
+    public void jobReopened(long jobId) throws IOException {
+        synchronized (ending) {
+            if (shelves.endedAt(jobId).isPresent()) {
+                try (Shelves.Shelf shelf = shelves.use(jobId)) {
+                    shelf.reopen();
+                }
+            }
+        }
+    }
+
+    /// {@return the jobs that are over, and still have checkpoints here}
+    public List<Long> endedJobs() {
+        return shelves.jobs().stream().filter(job -> shelves.endedAt(job).isPresent()).toList();
     }
 
     /// Deletes what need not be kept, and gives back its room. Jobs whose checkpoints are being

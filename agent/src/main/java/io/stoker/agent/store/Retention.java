@@ -25,6 +25,9 @@ public record Retention(int newest, long endedMillis, long mostBytes) {
     public static final Retention DEFAULT =
             new Retention(2, Duration.ofHours(1).toMillis(), Long.MAX_VALUE);
 
+    /// How long those of a job stay that failed or reached its time limit: over a weekend.
+    static final long UNFINISHED_MILLIS = Duration.ofDays(3).toMillis();
+
     /// A later attempt's come after all of an earlier one's, whatever their steps: the attempt may
     /// have gone on from an older checkpoint.
     static final Comparator<Kept> OLDEST_FIRST =

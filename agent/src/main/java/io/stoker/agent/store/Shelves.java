@@ -355,6 +355,11 @@ final class Shelves {
             endedAt.put(jobId, nowMillis);
         }
 
+        void reopen() throws IOException {
+            disk.delete(place.resolve(ENDED));
+            endedAt.remove(jobId);
+        }
+
         private void write(String name, byte[] bytes) throws IOException {
             try (PartFile file = new PartFile(disk, place, name)) {
                 file.write(ByteBuffer.wrap(bytes));

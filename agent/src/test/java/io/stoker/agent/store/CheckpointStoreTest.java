@@ -314,6 +314,37 @@ class CheckpointStoreTest {
     }
 
     @Test
+    void keepsAnUnfinishedJobForThreeDays() throws IOException {
+        save(store(), 1, noise(MIB));
+        store().jobOver(7, true);
+        later = Duration.ofHours(71);
+        CheckpointStore store = store();
+        store.tidy();
+        assertThat(store.endedJobs()).containsExactly(7L);
+        assertThat(store.wanted()).isEmpty();
+
+        later = Duration.ofHours(73);
+        store.tidy();
+
+        assertThat(store.kept(7)).isEmpty();
+        assertThat(store.endedJobs()).isEmpty();
+    }
+
+    @Test
+    void keepsAndListsAJobThatRunsAgainAlsoAfterARestart() throws IOException {
+        save(store(), 1, noise(MIB));
+        store().jobOver(7);
+        store().jobReopened(7);
+        later = Duration.ofDays(9);
+
+        CheckpointStore store = store();
+        store.tidy();
+
+        assertThat(store.wanted()).hasSize(1);
+        assertThat(store.endedJobs()).isEmpty();
+    }
+
+    @Test
     void forgetsAJobAnHourAfterItsEnd() throws IOException {
         save(store(), 1, noise(MIB));
         store().jobOver(7);

@@ -19,7 +19,9 @@ public record Job(
         Metadata metadata,
         JobSpecification spec,
         JobStatus status,
-        @Doc("in the reply to a submission: what will not work as written") @Omitted
+        @Doc(
+                        "in the reply to a submission or a requeue: what will not work as written, or is left behind")
+                @Omitted
                 @Nullable List<String> warnings) {
     public Job(
             String apiVersion,

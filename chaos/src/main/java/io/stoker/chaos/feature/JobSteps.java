@@ -16,6 +16,7 @@ import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.GpuRequest;
@@ -23,6 +24,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.ResumeChoice;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.SaveReason;
 import io.stoker.model.ScheduleSpec;
@@ -65,6 +67,13 @@ final class JobSteps {
         this.cluster = client.cluster();
     }
 
+    /// The step's time decides, so that stored scripts need no further word.
+    private ResumeChoice choice(Step step) {
+        return cluster.state().has(ClusterFeature.RESUME_CHOICES)
+                ? ResumeChoice.values()[(int) (step.seconds() % ResumeChoice.values().length)]
+                : ResumeChoice.DEFAULT;
+    }
+
     void run(Step step) {
         String name = step.word(1);
         long id = id(name);
@@ -74,10 +83,12 @@ final class JobSteps {
             case "workflow" -> workflow(step);
             case "cancel" -> client.send(at -> new Command.CancelJob(at, id, BY, ""));
             case "force" -> client.send(at -> new Command.ForceCancelJob(at, id, BY, ""));
-            case "rerun" -> client.send(at -> new Command.ReopenJob(at, id, false, BY, true));
+            case "rerun" ->
+                    client.send(at -> new Command.ReopenJob(at, id, false, BY, true, choice(step)));
             case "reopen" -> client.send(at -> new Command.ReopenJob(at, id, false, BY));
             case "amend" -> client.send(at -> amend(at, id, step));
-            case "requeue" -> client.send(at -> new Command.RequeueJob(at, id, BY, ""));
+            case "requeue" ->
+                    client.send(at -> new Command.RequeueJob(at, id, BY, "", choice(step)));
             case "priority" ->
                     client.send(at -> new Command.SetPriority(at, id, step.number(2), BY));
             case "limit" ->

@@ -157,7 +157,11 @@ public final class ArrayDecisions {
                                 JobDecisions.requeue(
                                                 state,
                                                 new Command.RequeueJob(
-                                                        c.at(), task.id(), c.by(), c.reason()))
+                                                        c.at(),
+                                                        task.id(),
+                                                        c.by(),
+                                                        c.reason(),
+                                                        c.choice()))
                                         .events()));
         return events.isEmpty()
                 ? Decision.nothing("no task of array %d runs".formatted(array.id()))

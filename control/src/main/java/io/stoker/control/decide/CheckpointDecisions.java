@@ -5,10 +5,13 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.CheckpointsDiscarded;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.LostAfter;
 import io.stoker.model.Rejection;
+import io.stoker.model.ResumeChoice;
 import io.stoker.model.SaveReason;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +40,9 @@ public final class CheckpointDecisions {
             return refused(job, "the replica has been replaced");
         }
         Checkpoints known = job.checkpoints();
+        if (c.epoch() <= known.discardedEpoch()) {
+            return Decision.nothing("job %d begins at the start again".formatted(job.id()));
+        }
         if (known.knows(c.epoch(), c.rank(), c.number()) || known.has(c.epoch(), c.report())) {
             return Decision.nothing("job %d rank %d said so already".formatted(job.id(), c.rank()));
         }
@@ -56,6 +62,29 @@ public final class CheckpointDecisions {
                         report,
                         known.completes(c.epoch(), report),
                         why));
+    }
+
+    /// {@return the event with which a requeued job begins at the start, unless it resumes}
+    ///
+    /// @param job as it is before the requeue
+    static Optional<Event> discards(ClusterState state, Job job, ResumeChoice choice, String by) {
+        Optional<Checkpoints.Saved> newest = job.checkpoints().newest();
+        // Without a reported checkpoint, the saved work is a guess that only an unfinished job
+        // keeps.
+        boolean resumes =
+                choice.resumes(job.state()) && (newest.isPresent() || !job.state().terminal());
+        // A running attempt saves when it is told to stop.
+        boolean hasAny =
+                newest.isPresent()
+                        || job.checkpoints().partial().isPresent()
+                        || job.keptMillis() > 0
+                        || job.liveAttempt() != null
+                        || job.checkpoints().asked().isPresent();
+        return resumes || !hasAny || !state.has(ClusterFeature.RESUME_CHOICES)
+                ? Optional.empty()
+                : Optional.of(
+                        new CheckpointsDiscarded(
+                                job.id(), newest.map(Checkpoints.Saved::step).orElse(-1L), by));
     }
 
     static Decision ask(ClusterState state, Command.AskCheckpoint c) {

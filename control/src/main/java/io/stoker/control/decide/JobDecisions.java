@@ -200,6 +200,10 @@ final class JobDecisions {
             return ArrayDecisions.requeue(state, job, c);
         }
         Attempt live = job.liveAttempt();
+        Optional<Event> discarded = CheckpointDecisions.discards(state, job, c.choice(), c.by());
+        if (live == null && !job.state().terminal() && discarded.isPresent()) {
+            return Decision.done(List.of(discarded.get()), job.id());
+        }
         if (live == null) {
             return job.state().terminal()
                     ? wrongState(
@@ -209,6 +213,7 @@ final class JobDecisions {
         String message = "requeued by " + c.by() + (c.reason().isEmpty() ? "" : ": " + c.reason());
         var events = new ArrayList<>(JobEnds.endAttempt(job, live, Cause.REQUEUED, message));
         events.add(new Event.JobRequeued(job.id(), Cause.REQUEUED, job.retries(), 0, -1));
+        discarded.ifPresent(events::add);
         return Decision.done(events, job.id());
     }
 

@@ -211,6 +211,7 @@ final class UpdateDecisions {
         }
         for (Job one : ended) {
             events.addAll(reopened(state, one, c.by()));
+            CheckpointDecisions.discards(state, one, c.choice(), c.by()).ifPresent(events::add);
             missedThrottle(one, c.by()).ifPresent(events::add);
             if (c.held() && one.heldBy().isEmpty()) {
                 events.add(new Event.JobHeld(one.id(), c.by()));

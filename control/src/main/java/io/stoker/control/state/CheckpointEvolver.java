@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.SaveReason;
 import java.util.Optional;
@@ -30,6 +31,25 @@ final class CheckpointEvolver {
                 JobEvolver.reindex(state, job);
             }
         }
+    }
+
+    /// Newer levels keep the checkpoints here, and say with an event of its own when they go.
+    static void reopened(ClusterState state, Job job) {
+        if (state.has(ClusterFeature.RESUME_CHOICES)) {
+            job.checkpoints = job.checkpoints.withAsked(Optional.empty());
+            countStored(state, job, 1);
+        } else {
+            job.checkpoints = Checkpoints.NONE;
+            job.keptMillis = 0;
+        }
+    }
+
+    static void discarded(ClusterState state, Job job) {
+        countStored(state, job, -1);
+        job.checkpoints = Checkpoints.discardedThrough(job.attempts().getLast().epoch);
+        job.keptMillis = 0;
+        state.pending.remove(job.id);
+        JobEvolver.reindex(state, job);
     }
 
     /// Adds an unfinished job's newest checkpoint to its queue's storage (`sign` 1), or takes it

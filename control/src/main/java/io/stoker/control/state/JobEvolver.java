@@ -2,7 +2,7 @@ package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Admission;
-import io.stoker.model.Checkpoints;
+import io.stoker.model.CheckpointsDiscarded;
 import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.JobSpec;
@@ -93,6 +93,7 @@ final class JobEvolver {
                     CheckpointEvolver.reported(state, job, attempt(job, e.epoch()), at, e);
             case Event.CheckpointAsked e ->
                     job.checkpoints = job.checkpoints.withAsked(Optional.of(e.asked()));
+            case CheckpointsDiscarded _ -> CheckpointEvolver.discarded(state, job);
             case Event.CheckpointMissed e -> CheckpointEvolver.missed(job, at, e);
             case Event.StragglerFound _, Event.RecoveryChosen _ -> {} // The job's history shows it.
             case Event.JobSubmitted _, Event.TaskDiverged _ ->
@@ -160,8 +161,7 @@ final class JobEvolver {
         job.exitCode = 0;
         job.message = "";
         job.cancelSource = CancelSource.OTHER;
-        job.checkpoints = Checkpoints.NONE;
-        job.keptMillis = 0;
+        CheckpointEvolver.reopened(state, job);
         if (job.spec.time().deadlineAt() != 0) {
             job.spec =
                     job.spec.withTime(

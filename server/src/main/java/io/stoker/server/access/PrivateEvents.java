@@ -1,5 +1,6 @@
 package io.stoker.server.access;
 
+import io.stoker.model.CheckpointsDiscarded;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
@@ -126,6 +127,7 @@ final class PrivateEvents {
                     Event.JobStarted _,
                     Event.CheckpointAsked _,
                     Event.CheckpointMissed _,
+                    CheckpointsDiscarded _,
                     Event.StragglerFound _,
                     UseEvent _,
                     Event.AllocationReleased _,

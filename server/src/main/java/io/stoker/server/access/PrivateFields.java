@@ -140,7 +140,8 @@ final class PrivateFields {
                 checkpoints.newest().map(PrivateFields::hidden),
                 Optional.empty(),
                 checkpoints.heard().stream().map(PrivateFields::hidden).toList(),
-                checkpoints.asked());
+                checkpoints.asked(),
+                checkpoints.discardedEpoch());
     }
 
     private static Checkpoints.Saved hidden(Checkpoints.Saved saved) {

@@ -431,7 +431,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
                             spec.rack(),
                             m.getEndpoint(),
                             m.getTraffic()),
-                    m.getKeptList());
+                    m.getKeptList(),
+                    m.getEndedIdsList());
         }
     }
 

@@ -369,8 +369,8 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         return checkpoints.secret();
     }
 
-    void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept) {
-        checkpoints.kept(shelf, kept);
+    void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept, List<Long> ended) {
+        checkpoints.kept(shelf, kept, ended);
     }
 
     @Override

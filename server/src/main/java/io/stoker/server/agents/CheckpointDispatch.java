@@ -91,7 +91,7 @@ final class CheckpointDispatch implements AutoCloseable {
         return secret;
     }
 
-    void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept) {
+    void kept(CheckpointCopies.Shelf shelf, List<KeptCheckpoint> kept, List<Long> ended) {
         List<KeptCheckpoint> believed = new ArrayList<>();
         List<KeptCheckpoint> doubted = new ArrayList<>();
         for (KeptCheckpoint told : kept) {
@@ -105,6 +105,7 @@ final class CheckpointDispatch implements AutoCloseable {
             }
         }
         copies.set(shelf, believed, doubted);
+        copies.setEnded(shelf.nodeId(), ended);
         startHeld();
         askForCopies();
     }
@@ -147,10 +148,17 @@ final class CheckpointDispatch implements AutoCloseable {
         long waitedMillis = shell.now() - one.since();
         // A node that has just returned was not there at the last look.
         boolean listMissing = someUnheard || !copies.heard(order.nodeId());
-        if (listMissing && waitedMillis < MOST_UNHEARD_MILLIS && unseen(order)) {
+        // Nodes list the checkpoints of a job that had ended once they hear that it runs again.
+        boolean resumesEnded = !order.recovery().path().isEmpty() && copies.hasEnded(order.jobId());
+        if (waitedMillis < MOST_UNHEARD_MILLIS && (resumesEnded || listMissing && unseen(order))) {
             held.put(worker, one);
             return;
         }
+        shell.views()
+                .job(order.jobId())
+                .map(job -> job.checkpoints().discardedEpoch())
+                .filter(epoch -> epoch > 0)
+                .ifPresent(epoch -> copies.discard(order.jobId(), epoch));
         boolean patient = waitedMillis < MOST_WAIT_MILLIS;
         switch (order.joinsSurvivors()
                 ? copies.resumeLate(order.jobId(), order.recovery().step(), order.nodeId(), patient)
@@ -221,21 +229,34 @@ final class CheckpointDispatch implements AutoCloseable {
     }
 
     private void tellOfEnds() {
-        Map<Integer, List<Long>> over = new TreeMap<>();
+        Map<Integer, JobsOver.Builder> messages = new TreeMap<>();
         copies.jobs()
-                .forEach((job, nodes) -> {
-                    Optional<JobState> state = shell.views().job(job).map(JobImage::state);
-                    if (state.map(JobState::terminal).orElse(true)) {
-                        nodes.forEach(node ->
-                                over.computeIfAbsent(node, _ -> new ArrayList<>()).add(job));
+                .forEach((id, nodes) -> {
+                    JobState state =
+                            shell.views().job(id).map(JobImage::state).orElse(JobState.COMPLETED);
+                    for (int node : state.terminal() ? nodes : List.<Integer>of()) {
+                        var message =
+                                messages.computeIfAbsent(node, _ -> JobsOver.newBuilder())
+                                        .addJobIds(id);
+                        if (state == JobState.TIMED_OUT || state == JobState.FAILED) {
+                            message.addUnfinishedIds(id);
+                        }
                     }
                 });
-        over.forEach((node, jobs) ->
-                send(
-                        node,
-                        ToAgent.newBuilder()
-                                .setJobsOver(JobsOver.newBuilder().addAllJobIds(jobs))
-                                .build()));
+        copies.ended()
+                .forEach((node, jobs) -> {
+                    for (long id : jobs) {
+                        if (shell.views()
+                                .job(id)
+                                .filter(job -> !job.state().terminal())
+                                .isPresent()) {
+                            messages.computeIfAbsent(node, _ -> JobsOver.newBuilder())
+                                    .addReopenedIds(id);
+                        }
+                    }
+                });
+        messages.forEach(
+                (node, jobs) -> send(node, ToAgent.newBuilder().setJobsOver(jobs).build()));
     }
 
     private void send(int nodeId, ToAgent message) {

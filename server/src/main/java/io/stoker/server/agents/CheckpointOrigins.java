@@ -35,7 +35,9 @@ final class CheckpointOrigins {
     /// {@return the checkpoint that this node names, signed; empty when nothing speaks for it}
     Optional<KeptCheckpoint> believed(int nodeId, KeptCheckpoint told) {
         Optional<JobImage> job = views.job(told.getJobId());
-        if (job.isEmpty() || !job.get().spec().checkpoint().path().isEmpty()) {
+        if (job.isEmpty()
+                || !job.get().spec().checkpoint().path().isEmpty()
+                || told.getEpoch() <= job.get().checkpoints().discardedEpoch()) {
             return Optional.empty();
         }
         boolean own =

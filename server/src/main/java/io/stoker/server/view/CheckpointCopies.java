@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -70,6 +71,7 @@ public final class CheckpointCopies {
 
     private final Map<Integer, Shelf> shelves = new TreeMap<>();
     private final Map<Long, List<Copy>> byJob = new HashMap<>();
+    private final Map<Integer, Set<Long>> endedByNode = new HashMap<>();
     private final Map<Long, Decided> decided = new HashMap<>();
     private final Map<ByteString, Long> askedAt = new HashMap<>();
     private final Map<Integer, StoreTraffic> traffic = new HashMap<>();
@@ -80,7 +82,7 @@ public final class CheckpointCopies {
     /// @param doubted what nothing speaks for; the node is only told when their jobs are over
     public synchronized void set(
             Shelf shelf, Collection<KeptCheckpoint> believed, Collection<KeptCheckpoint> doubted) {
-        remove(shelf.nodeId());
+        removeCopies(shelf.nodeId());
         shelves.put(shelf.nodeId(), shelf);
         StoreTraffic now = shelf.traffic();
         StoreTraffic before = Optional.ofNullable(traffic.put(shelf.nodeId(), now)).orElse(NOTHING);
@@ -95,6 +97,11 @@ public final class CheckpointCopies {
 
     /// A node is gone, and what it keeps cannot be read now.
     public synchronized void remove(int nodeId) {
+        endedByNode.remove(nodeId);
+        removeCopies(nodeId);
+    }
+
+    private void removeCopies(int nodeId) {
         if (shelves.remove(nodeId) != null) {
             byJob.values()
                     .removeIf(copies -> {
@@ -124,6 +131,31 @@ public final class CheckpointCopies {
     /// An agent that was started again counts from 0; no sum may fall because of it.
     private static long grown(long now, long before) {
         return now < before ? now : now - before;
+    }
+
+    /// A node names the jobs that were over when it last heard, and whose checkpoints it still has.
+    public synchronized void setEnded(int nodeId, List<Long> jobs) {
+        endedByNode.put(nodeId, Set.copyOf(jobs));
+        endedByNode.remove(nodeId, Set.of());
+    }
+
+    /// {@return those jobs, by node}
+    public synchronized Map<Integer, Set<Long>> ended() {
+        return Map.copyOf(endedByNode);
+    }
+
+    /// {@return whether a node has checkpoints of a job that it takes for ended}
+    public synchronized boolean hasEnded(long jobId) {
+        return endedByNode.values().stream().anyMatch(jobs -> jobs.contains(jobId));
+    }
+
+    /// What a job's attempts up to this one saved is loaded by no later one.
+    public synchronized void discard(long jobId, long epoch) {
+        byJob.getOrDefault(jobId, new ArrayList<>())
+                .replaceAll(copy ->
+                        copy.checkpoint().getEpoch() <= epoch
+                                ? new Copy(copy.shelf(), copy.checkpoint(), false)
+                                : copy);
     }
 
     /// {@return the jobs of which something is kept, with the nodes that keep it}

@@ -7,8 +7,10 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.requeue.RequeueOptions;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
@@ -68,6 +70,9 @@ public record JobAction(Kind kind) implements Verb {
         if (kind.hasReason) {
             examples.add("stoker " + name() + " 12 --reason \"wrong data set\"");
         }
+        if (kind == Kind.REQUEUE) {
+            examples.add("stoker requeue 12 --resume");
+        }
         if (kind == Kind.CANCEL) {
             examples.add("stoker cancel --user ada");
             examples.add("stoker jobs --state PENDING -o name | xargs stoker cancel");
@@ -95,6 +100,9 @@ public record JobAction(Kind kind) implements Verb {
                     "--user");
             Options.flag(spec, "Kill workers now, also those of a job that has ended.", "--force");
         }
+        if (kind == Kind.REQUEUE) {
+            RequeueOptions.declare(spec);
+        }
         Options.outputAndServer(spec);
     }
 
@@ -116,12 +124,15 @@ public record JobAction(Kind kind) implements Verb {
                     Reply<Job> job =
                             switch (kind) {
                                 case CANCEL -> cancel(jobs, id, arguments, ofUser);
-                                case REQUEUE -> jobs.requeue(id, arguments.textOrNull("--reason"));
+                                case REQUEUE ->
+                                        jobs.requeueWith(
+                                                id,
+                                                RequeueOptions.read(arguments, session, jobs, id));
                                 case HOLD -> jobs.hold(id);
                                 case RELEASE -> jobs.release(id);
                             };
                     if (kind == Kind.REQUEUE) {
-                        warnOfEndedTasks(job.value(), session);
+                        warn(job.value(), arguments, session);
                     }
                     JobColumns.print(
                             arguments,
@@ -133,7 +144,7 @@ public record JobAction(Kind kind) implements Verb {
                                                     "job %s (%s) %s%n",
                                                     id,
                                                     job.value().metadata().name(),
-                                                    ofUser
+                                                    ofUser || leftAlone(job.value(), arguments)
                                                             ? job.value()
                                                                     .status()
                                                                     .state()
@@ -185,13 +196,20 @@ public record JobAction(Kind kind) implements Verb {
         return List.copyOf(ids);
     }
 
-    private static void warnOfEndedTasks(Job job, Session session) {
+    private boolean leftAlone(Job job, Arguments arguments) {
+        return kind == Kind.REQUEUE
+                && arguments.has("--if-running")
+                && job.status().finishedAt() != null;
+    }
+
+    private static void warn(Job job, Arguments arguments, Session session) {
+        Cells.items(job.warnings()).forEach(warning -> session.say("warning: " + warning));
         var tasks = job.status().tasks();
         int left =
                 tasks == null
                         ? 0
                         : tasks.count() - tasks.pending() - tasks.running() - tasks.succeeded();
-        if (left > 0) {
+        if (left > 0 && !arguments.has("--if-running")) {
             session.say(
                     "warning: tasks that were not requeued, because they never started or are no longer recorded: "
                             + left);

@@ -7,6 +7,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.CheckpointsDiscarded;
 import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.JobState;
@@ -96,6 +97,11 @@ final class JobEvents {
             case Event.WorkerExited e -> exited(job, e, ranks.apply(e.epoch()));
             case Event.CheckpointReported e -> reported(job, e, ranks.apply(e.epoch()));
             case Event.CheckpointAsked e -> asked(job, e.asked());
+            case CheckpointsDiscarded e ->
+                    of(
+                                    "%s begins at the start, without its checkpoint%s",
+                                    job, e.step() < 0 ? "s" : " of step " + e.step())
+                            .by(e.by());
             case Event.CheckpointMissed e -> missed(job, e.asked());
             case UseEvent e -> use(job, e);
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));

@@ -5,30 +5,71 @@ import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
+import io.stoker.model.ResumeChoice;
 import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.http.Asking;
+import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Request;
 import io.stoker.server.view.Views;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// Restarts a job that runs, and reopens one that has ended. An array gets both.
 record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
-    void requeue(JobImage job, String by, String reason) {
+    record Wanted(String reason, ResumeChoice choice, boolean ifRunning) {}
+
+    static Wanted read(Request request) {
+        return Bodies.fields(
+                request,
+                fields -> {
+                    boolean resume = fields.truth("resume").orElse(false);
+                    boolean restart = fields.truth("restart").orElse(false);
+                    if (resume && restart) {
+                        fields.wrong(
+                                "restart", "expected resume or restart, found both; leave one out");
+                    }
+                    return new Wanted(
+                            fields.remark("reason").orElse(""),
+                            resume
+                                    ? ResumeChoice.RESUME
+                                    : restart ? ResumeChoice.RESTART : ResumeChoice.DEFAULT,
+                            fields.truth("ifRunning").orElse(false));
+                });
+    }
+
+    /// {@return warnings for the reply}
+    List<String> requeue(JobImage job, String by, Wanted wanted) {
         Views views = asking.controller().views();
+        if (wanted.ifRunning() && job.state().terminal()) {
+            return List.of(leftAlone(job));
+        }
         if (views.job(job.id()).isEmpty()) {
             throw refused(job, "only the history has it; submit it again");
         }
+        var saved = new RequeuedCheckpoints(views, job, wanted);
+        if (wanted.choice() == ResumeChoice.RESUME && saved.holders().isEmpty()) {
+            throw refused(
+                    job,
+                    "it has reported no checkpoint to resume from; requeue it without --resume");
+        }
+        return act(job, by, wanted, saved.warnings());
+    }
+
+    private List<String> act(JobImage job, String by, Wanted wanted, List<String> expected) {
+        Views views = asking.controller().views();
         boolean reopens = views.has(ClusterFeature.RERUNS);
         boolean ended = reopens && job.state().terminal();
-        boolean reopensTasks = reopens && job.tasks().isPresent();
+        boolean reopensTasks = reopens && job.tasks().isPresent() && !wanted.ifRunning();
         boolean restarted = false;
         if (!ended) {
             try {
-                asking.ask(at -> new Command.RequeueJob(at, job.id(), by, reason));
+                asking.ask(at ->
+                        new Command.RequeueJob(at, job.id(), by, wanted.reason(), wanted.choice()));
                 restarted = true;
             } catch (ProblemException refusal) {
                 // The job may have ended since it was read.
@@ -38,19 +79,28 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
                 }
             }
         }
+        if (ended && wanted.ifRunning()) {
+            return List.of(leftAlone(job));
+        }
+        JobImage now = views.job(job.id()).orElse(job);
+        List<String> warnings =
+                ended ? new RequeuedCheckpoints(views, now, wanted).warnings() : expected;
         if (ended && !hasUpload(job.spec())) {
-            throw refused(
-                    views.job(job.id()).orElse(job),
-                    "its upload is no longer kept; submit it again");
+            throw refused(now, "its upload is no longer kept; submit it again");
         }
         if (ended || reopensTasks) {
-            reopen(job, by, restarted);
+            reopen(job, by, wanted.choice(), restarted);
         }
+        return warnings;
     }
 
-    private void reopen(JobImage job, String by, boolean restarted) {
+    private static String leftAlone(JobImage job) {
+        return "job %d has ended, and was not requeued".formatted(job.id());
+    }
+
+    private void reopen(JobImage job, String by, ResumeChoice choice, boolean restarted) {
         try {
-            asking.ask(at -> new Command.ReopenJob(at, job.id(), false, by, true));
+            asking.ask(at -> new Command.ReopenJob(at, job.id(), false, by, true, choice));
         } catch (ProblemException refusal) {
             if (!restarted || !changesNothing(refusal)) {
                 throw refusal;

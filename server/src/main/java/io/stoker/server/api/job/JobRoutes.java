@@ -3,7 +3,7 @@ package io.stoker.server.api.job;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.CancelRequest;
-import io.stoker.api.ReasonRequest;
+import io.stoker.api.RequeueRequest;
 import io.stoker.api.cluster.EventList;
 import io.stoker.api.job.CheckpointRequest;
 import io.stoker.api.job.DependenciesRequest;
@@ -196,7 +196,7 @@ public final class JobRoutes implements ResourceApi {
                                 "Puts a running or ended job, or an array's running and failed tasks, back into the queue",
                                 this::requeue)
                         .needs(AccessRole.SUBMITTER)
-                        .takes(ReasonRequest.class)
+                        .takes(RequeueRequest.class)
                         .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/checkpoint",
@@ -434,9 +434,10 @@ public final class JobRoutes implements ResourceApi {
 
     private Reply requeue(Request request) {
         long id = JobNumbers.of(request, views);
-        String reason = reason(request);
-        requeues.requeue(job(id), Callers.by(request), reason);
-        return Reply.json(new JobShape(views, controller.now()).full(job(id)));
+        List<String> warnings =
+                requeues.requeue(job(id), Callers.by(request), JobRequeues.read(request));
+        return Reply.json(
+                new JobShape(views, controller.now()).full(job(id)).withWarnings(warnings));
     }
 
     private Reply checkpoint(Request request) {

@@ -6,6 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.Realm;
+import io.stoker.model.ResumeChoice;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.TestServer;
 import java.util.Optional;
@@ -51,7 +52,7 @@ class JobRequeuesTest {
         fail(id);
 
         new JobRequeues(new Asking(server.cluster.controller()), Optional.empty())
-                .requeue(read, "ada", "");
+                .requeue(read, "ada", new JobRequeues.Wanted("", ResumeChoice.DEFAULT, false));
 
         assertThat(runningAttempt(id)).isEqualTo(2);
     }

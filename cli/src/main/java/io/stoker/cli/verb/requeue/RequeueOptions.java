@@ -1,0 +1,112 @@
+package io.stoker.cli.verb.requeue;
+
+import io.stoker.api.RequeueRequest;
+import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.attach.HiddenInput;
+import io.stoker.client.Jobs;
+import io.stoker.client.Query;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// Reads how to requeue a job, and asks a person before a checkpoint is left behind.
+public final class RequeueOptions {
+    private static final int MAX_ANSWER_LENGTH = 100;
+
+    /// The states from which an array's tasks start over by default.
+    private static final String STARTS_OVER = "FAILED,CANCELLED";
+
+    private RequeueOptions() {}
+
+    public static void declare(CommandSpec spec) {
+        Options.flag(
+                spec, "Continue from the last checkpoint; refused if there is none.", "--resume");
+        Options.flag(spec, "Start from the beginning, also after a time limit.", "--restart");
+        Options.flag(spec, "Leave jobs and tasks alone that have ended meanwhile.", "--if-running");
+    }
+
+    public static RequeueRequest read(Arguments arguments, Session session, Jobs jobs, String id) {
+        boolean resume = arguments.has("--resume");
+        boolean restart = arguments.has("--restart");
+        boolean ifRunning = arguments.has("--if-running");
+        if (resume && restart) {
+            throw CliFailure.usage("expected --resume or --restart, found both; leave one out");
+        }
+        if (!resume
+                && !restart
+                && !ifRunning
+                && session.terminal().errInteractive()
+                && HiddenInput.isTerminal(session)) {
+            resume = leavingCheckpoint(jobs, id).filter(job -> resumes(job, session)).isPresent();
+        }
+        // Older controllers refuse fields that they do not know.
+        return new RequeueRequest(
+                arguments.textOrNull("--reason"),
+                resume ? true : null,
+                restart ? true : null,
+                ifRunning ? true : null);
+    }
+
+    /// {@return the job, or one of its tasks, that has a checkpoint and would start over}
+    private static Optional<Job> leavingCheckpoint(Jobs jobs, String id) {
+        Job job = jobs.get(id).value();
+        List<Job> ended = new ArrayList<>();
+        if (job.status().tasks() != null) {
+            ended.addAll(
+                    jobs.list(
+                                    Query.NONE
+                                            .with("array", String.valueOf(job.metadata().id()))
+                                            .with("state", STARTS_OVER),
+                                    1_000)
+                            .values());
+        } else if (job.status().finishedAt() != null && !job.status().state().equals("TIMED_OUT")) {
+            ended.add(job);
+        }
+        return ended.stream().filter(one -> one.status().checkpoint() != null).findFirst();
+    }
+
+    private static boolean resumes(Job job, Session session) {
+        String step =
+                Optional.ofNullable(job.status().checkpoint())
+                        .map(JobStatus.Checkpoint::step)
+                        .map(number -> " of step " + number)
+                        .orElse("");
+        session.err()
+                .printf(
+                        "job %d has a checkpoint%s. Resume from it (r), start over (s), or leave the job (Enter)? ",
+                        job.metadata().id(), step);
+        session.err().flush();
+        return switch (line(session).strip().toLowerCase(Locale.ROOT)) {
+            case "r", "resume" -> true;
+            case "s", "start over" -> false;
+            default ->
+                    throw new CliFailure(
+                            ExitCode.FAILURE,
+                            "job %d was not requeued; --resume or --restart answers beforehand"
+                                    .formatted(job.metadata().id()));
+        };
+    }
+
+    private static String line(Session session) {
+        var line = new StringBuilder();
+        try {
+            for (int next = session.in().read();
+                    next >= 0 && next != '\n' && line.length() < MAX_ANSWER_LENGTH;
+                    next = session.in().read()) {
+                line.append((char) next);
+            }
+        } catch (IOException broken) {
+            throw new CliFailure(ExitCode.FAILURE, "standard input: " + broken);
+        }
+        return line.toString();
+    }
+}
