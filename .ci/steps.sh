@@ -98,6 +98,9 @@ explain() {
   sed -n 's/^failure: //p' "$1" | grep -a '' || grep -a -m 60 '^.\{0,10\}\[ERROR\]' "$1" || tail -n 80 "$1"
 }
 
+# Keeps 25 indented lines below each failure, so that a long one does not push the others out of sight: shorten FILE
+shorten() { awk -v file="$1" '!/^ / { n = 0 } ++n <= 26; n == 27 { print "    ... the rest is in " file }'; }
+
 # Installs what is missing, where it may. Takes lines of: tool, Debian package, what is lost without it.
 provide() {
   local tool package purpose missing
@@ -149,7 +152,7 @@ summarize() {
   for what in "${skipped[@]}"; do echo "skipped $what"; done
   for what in "${failed[@]}"; do
     echo "FAILED  $what"
-    explain "$(output_of "$what")" | cut -c 1-500 | sed 's/^/  | /'
+    explain "$(output_of "$what")" | shorten "$(output_of "$what")" | cut -c 1-500 | sed 's/^/  | /'
     echo "  repeat: ${repeat[$what]% }"
   done | tee "$outputs/failures"
   echo "$passed_steps ${#failed[@]}" >"$outputs/counts"

@@ -77,7 +77,7 @@ class SuitesTest {
         assertThat(checkout.run("uniq target/calls").output()).isEqualTo("alone\nshared\n");
     }
 
-    /// With the stated durations, and as much again for installing, the stages before, and a slow machine.
+    /// With the stated durations, and as much again for installing and the stages before.
     @ParameterizedTest
     @ValueSource(strings = {"1/3", "2/3", "3/3"})
     void eachPartOfTheFullRunFitsTheWorkflowsTimeout(String part) throws Exception {
