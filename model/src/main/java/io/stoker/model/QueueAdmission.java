@@ -2,7 +2,6 @@ package io.stoker.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.digest.DigestText;
-import io.stoker.model.feature.InheritedSetting;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;

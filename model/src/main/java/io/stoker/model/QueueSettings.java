@@ -16,7 +16,6 @@ import static io.stoker.model.SettingUnit.SELECTOR;
 
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.QueueLimitsBuilder;
-import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.QueueTiers;
 import io.stoker.model.measure.IdleAction;
 import java.util.Map;

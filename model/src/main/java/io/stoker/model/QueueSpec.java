@@ -3,10 +3,8 @@ package io.stoker.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.digest.DigestText;
-import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.QueueTiers;
 import io.stoker.model.measure.IdleAction;
-import java.util.EnumSet;
 import java.util.List;
 
 /// A tenant's place: its share of the cluster and its limits.
@@ -87,7 +85,8 @@ public record QueueSpec(
 
     public QueueSpec {
         name = JobSpec.requireText("queue", name, 128);
-        noInherit = noInherit.isEmpty() ? List.of() : List.copyOf(EnumSet.copyOf(noInherit));
+        noInherit =
+                noInherit.isEmpty() ? List.of() : noInherit.stream().distinct().sorted().toList();
         require("weight", weight, 1, MAX_WEIGHT);
         require("tier", tier, 0, QueueTiers.MAX);
         if (idleGpusMillis != 0 && idleGpusMillis < MIN_IDLE_MILLIS) {

@@ -67,7 +67,7 @@ public record Queue(
                 @Nullable AdmissionRules admission,
                 @Nullable Boolean hardBudget,
                 int tier,
-                boolean protected_,
+                boolean protects,
                 double idleGpusSeconds,
                 String idleAction,
                 int powerWatts) {
@@ -93,7 +93,7 @@ public record Queue(
                     admission,
                     hardBudget,
                     tier,
-                    protected_,
+                    protects,
                     idleGpusSeconds,
                     idleAction,
                     powerWatts,

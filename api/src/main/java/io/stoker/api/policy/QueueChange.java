@@ -65,7 +65,7 @@ public record QueueChange(
             @Nullable AdmissionChange admission,
             @Nullable Boolean hardBudget,
             @Nullable Integer tier,
-            @Nullable Boolean protected_,
+            @Nullable Boolean protects,
             @Nullable Double idleGpusSeconds,
             @Nullable String idleAction,
             @Nullable Integer powerWatts) {
@@ -92,7 +92,7 @@ public record QueueChange(
                 admission,
                 hardBudget,
                 tier,
-                protected_,
+                protects,
                 idleGpusSeconds,
                 idleAction,
                 powerWatts,

@@ -7,6 +7,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.warning.IneffectiveKeys;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
+import io.stoker.model.InheritedSetting;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
 import io.stoker.model.QueueAdmission;
@@ -15,7 +16,6 @@ import io.stoker.model.Rejection;
 import io.stoker.model.Role;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.WorkerRequest;
-import io.stoker.model.feature.InheritedSetting;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
@@ -109,7 +109,8 @@ public final class JobAdmission {
     }
 
     private static JobSpec withPower(ClusterState state, JobSpec job) {
-        QueueSpec queue = InheritedSetting.POWER.source(job, state.queues()::get).orElse(null);
+        QueueSpec queue =
+                JobQueues.source(InheritedSetting.POWER, job, state.queues()::get).orElse(null);
         if (queue == null || job.workload().standsForPods()) {
             return job;
         }

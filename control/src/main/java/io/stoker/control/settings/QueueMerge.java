@@ -3,12 +3,12 @@ package io.stoker.control.settings;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
+import io.stoker.model.InheritedSetting;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.TimeRules;
-import io.stoker.model.feature.InheritedSetting;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.stoker.model.feature;
 
+import io.stoker.model.InheritedSetting;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
@@ -25,8 +26,7 @@ public record IdleRule(String queue, long millis, IdleAction action) {
         if (job.labels().containsKey(ReplicaTemplate.SERVICE)) {
             return Optional.empty();
         }
-        return InheritedSetting.IDLE_GPUS
-                .source(job, queues)
+        return JobQueues.source(InheritedSetting.IDLE_GPUS, job, queues)
                 .map(one -> new IdleRule(one.name(), one.idleGpusMillis(), one.idleAction()));
     }
 

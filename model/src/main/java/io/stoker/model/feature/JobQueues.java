@@ -1,10 +1,12 @@
 package io.stoker.model.feature;
 
+import io.stoker.model.InheritedSetting;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +25,18 @@ public final class JobQueues {
     public static final String ACCOUNT_PREFIX = "accounts/";
 
     private JobQueues() {}
+
+    /// {@return the queue whose value applies, for the first of a job's queues that has one}
+    public static Optional<QueueSpec> source(
+            InheritedSetting setting, JobSpec job, Function<String, @Nullable QueueSpec> queues) {
+        for (String queue : of(job)) {
+            Optional<QueueSpec> found = setting.source(queue, queues);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
 
     /// {@return its partition and QOS, without its own queue}
     public static List<String> others(JobSpec job) {

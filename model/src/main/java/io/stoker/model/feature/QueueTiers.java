@@ -1,5 +1,6 @@
 package io.stoker.model.feature;
 
+import io.stoker.model.InheritedSetting;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import java.util.function.Function;

@@ -15,7 +15,8 @@ final class AdmissionText {
 
     private AdmissionText() {}
 
-    static List<String> lines(AdmissionRules rules) {
+    static List<String> lines(AdmissionRules rules, boolean defaultGrace) {
+        String grace = time("grace", rules.maxGraceSeconds());
         return Stream.of(
                         line("members", String.join(", ", rules.members())),
                         line("nodes", Objects.requireNonNullElse(rules.nodeSelector(), "")),
@@ -25,7 +26,7 @@ final class AdmissionText {
                                         ? ""
                                         : "priority " + PriorityClass.text(rules.maxPriority()),
                                 time("time", rules.maxTimeSeconds()),
-                                time("grace", rules.maxGraceSeconds()),
+                                defaultGrace && !grace.isEmpty() ? grace + " (default)" : grace,
                                 rules.maxWaitingPerUser() == 0
                                         ? ""
                                         : Plural.of(rules.maxWaitingPerUser(), "waiting job")

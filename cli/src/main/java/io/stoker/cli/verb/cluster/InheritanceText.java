@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Where the values that apply to a queue come from, if it does not set them itself.
 final class InheritanceText {
@@ -32,12 +31,15 @@ final class InheritanceText {
         if (!refused.isEmpty()) {
             lines.add("  does not inherit " + refused);
         }
-        if (hasGrace(queue.status().admission())
-                && !hasGrace(queue.spec().admission())
-                && inherited.stream().noneMatch(one -> one.setting().equals("max-grace"))) {
-            lines.add("  its maximum grace is the default beside a maximum time or a hard budget");
-        }
         return lines;
+    }
+
+    /// {@return whether the maximum grace period is the one beside a maximum time or a hard budget}
+    static boolean hasDefaultGrace(Queue queue) {
+        AdmissionRules own = queue.spec().admission();
+        return (own == null || own.maxGraceSeconds() == 0)
+                && queue.status().inherited().stream()
+                        .noneMatch(one -> one.setting().equals("max-grace"));
     }
 
     /// {@return a warning if an option such as `--max-time none` left a value from above in force}
@@ -79,10 +81,6 @@ final class InheritanceText {
         return Stream.ofNullable(queue.spec().noInherit())
                 .filter(list -> !list.equals("none"))
                 .flatMap(list -> Stream.of(list.split(",")));
-    }
-
-    private static boolean hasGrace(@Nullable AdmissionRules rules) {
-        return rules != null && rules.maxGraceSeconds() > 0;
     }
 
     private static String text(Stream<InheritedValue> values) {

@@ -58,7 +58,9 @@ final class QueueText {
                                 limits(spec.maxGpuMilli(), spec.maxJobsRunning()),
                                 limits(spec.maxGpuMilliPerUser(), spec.maxJobsPerUser())));
         if (status.admission() != null) {
-            lines.addAll(AdmissionText.lines(status.admission()));
+            lines.addAll(
+                    AdmissionText.lines(
+                            status.admission(), InheritanceText.hasDefaultGrace(queue)));
         }
         lines.addAll(InheritanceText.lines(queue));
         String mode = Boolean.TRUE.equals(spec.hardBudget()) ? " (hard)" : "";

@@ -97,11 +97,7 @@ final class JobEvents {
             case Event.WorkerExited e -> exited(job, e, ranks.apply(e.epoch()));
             case Event.CheckpointReported e -> reported(job, e, ranks.apply(e.epoch()));
             case Event.CheckpointAsked e -> asked(job, e.asked());
-            case CheckpointsDiscarded e ->
-                    of(
-                                    "%s begins at the start, without its checkpoint%s",
-                                    job, e.step() < 0 ? "s" : " of step " + e.step())
-                            .by(e.by());
+            case CheckpointsDiscarded e -> discarded(job, e);
             case Event.CheckpointMissed e -> missed(job, e.asked());
             case UseEvent e -> use(job, e);
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
@@ -340,6 +336,11 @@ final class JobEvents {
     private static EventText asked(String job, Checkpoints.Asked asked) {
         String by = asked.by().isEmpty() ? "" : ", by " + asked.by();
         return request(of("%s is asked to save %s%s", job, asked.why().words(), by), asked);
+    }
+
+    private static EventText discarded(String job, CheckpointsDiscarded e) {
+        String left = e.step() < 0 ? "checkpoints" : "checkpoint of step " + e.step();
+        return of("%s begins at the start, without its %s", job, left).by(e.by());
     }
 
     private static EventText missed(String job, Checkpoints.Asked asked) {

@@ -82,16 +82,20 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
         if (ended && wanted.ifRunning()) {
             return List.of(leftAlone(job));
         }
-        JobImage now = views.job(job.id()).orElse(job);
         List<String> warnings =
-                ended ? new RequeuedCheckpoints(views, now, wanted).warnings() : expected;
-        if (ended && !hasUpload(job.spec())) {
-            throw refused(now, "its upload is no longer kept; submit it again");
-        }
+                ended ? checkEnded(views.job(job.id()).orElse(job), wanted) : expected;
         if (ended || reopensTasks) {
             reopen(job, by, wanted.choice(), restarted);
         }
         return warnings;
+    }
+
+    /// {@return the warnings for a job that has ended, perhaps since the request began}
+    private List<String> checkEnded(JobImage job, Wanted wanted) {
+        if (!hasUpload(job.spec())) {
+            throw refused(job, "its upload is no longer kept; submit it again");
+        }
+        return new RequeuedCheckpoints(asking.controller().views(), job, wanted).warnings();
     }
 
     private static String leftAlone(JobImage job) {

@@ -1,7 +1,5 @@
-package io.stoker.model.feature;
+package io.stoker.model;
 
-import io.stoker.model.JobSpec;
-import io.stoker.model.QueueSpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,17 +57,6 @@ public enum InheritedSetting {
                 } else if (spec.noInherit().contains(this)) {
                     break;
                 }
-            }
-        }
-        return Optional.empty();
-    }
-
-    /// {@return the source for the first of a job's queues that has one}
-    public Optional<QueueSpec> source(JobSpec job, Function<String, @Nullable QueueSpec> queues) {
-        for (String queue : JobQueues.of(job)) {
-            Optional<QueueSpec> found = source(queue, queues);
-            if (found.isPresent()) {
-                return found;
             }
         }
         return Optional.empty();
