@@ -74,8 +74,7 @@ final class JobEvents {
             case Event.GraceSkipped e ->
                     EventText.of("%s is killed without a grace period by %s", job, e.by())
                             .by(e.by());
-            case Event.JobReopened e ->
-                    of("%s waits to run again, requeued by %s", job, e.by()).by(e.by());
+            case Event.JobReopened e -> reopened(job, e.by());
             case Event.JobAmended e -> amended(job, e);
             case Event.JobScaled e -> scaled(job, e);
             case Event.DependenciesChanged e -> dependencies(job, e);
@@ -109,6 +108,10 @@ final class JobEvents {
             case Event.JobForgotten e ->
                     of("job %d was dropped from the list of recently finished jobs", e.jobId());
         };
+    }
+
+    private static EventText reopened(String job, String by) {
+        return of("%s waits to run again, requeued by %s", job, by).by(by);
     }
 
     private static EventText amended(String job, Event.JobAmended e) {
