@@ -67,21 +67,22 @@ def running(**keys: Any) -> str:
 
 
 def setup_runs_once_for_each_user_and_content() -> None:
-    setup = 'mkdir "$STOKER_SETUP_DIR/bin"; printf "#!/bin/sh\\necho $(id -u) $STOKER_JOB_ID $(cat needs.txt)"'
+    setup = 'mkdir "$STOKER_SETUP_DIR/bin"; printf "#!/bin/sh\\necho $(id -u) $(cat needs.txt) $(mktemp -u XXXXXX)"'
     setup += ' >"$STOKER_SETUP_DIR/bin/tool"; chmod +x "$STOKER_SETUP_DIR/bin/tool"'
     for image in (None, "small"):
         keys: dict[str, Any] = {"setup": setup, "run": ["tool"], "upload": "project", "image": image}
         for user in USERS:
             write("project/needs.txt", "torch", user)
         first = submit(**keys)
-        assert result(first) == f"42001 {first} torch"
+        made = result(first)
+        assert made.startswith("42001 torch ")
         write("project/train.py", f"edited after {first}")
-        assert result(submit(**keys)) == f"42001 {first} torch"
+        assert result(submit(**keys)) == made
         other = submit("bob", **keys)
-        assert result(other, "bob") == f"42002 {other} torch"
+        assert result(other, "bob").startswith("42002 torch ")
         write("project/needs.txt", "jax")
         changed = submit(**keys)
-        assert result(changed) == f"42001 {changed} jax"
+        assert result(changed).startswith("42001 jax ")
     assert show(first)["spec"]["setup"] == setup and "needs.txt" not in json.dumps(show(first, "bob"))
     folder = result(submit(setup="true", run="echo $STOKER_SETUP_DIR"))
     assert "Permission denied" in attempt(f"ls {folder}", "bob").stderr
@@ -89,7 +90,7 @@ def setup_runs_once_for_each_user_and_content() -> None:
 
 def setup_is_taken_over_from_a_job_that_is_stopped() -> None:
     # Without `flock` in the image, and with a daemon that outlives the setup.
-    setup = 'cd "$STOKER_SETUP_DIR"; touch "part-$STOKER_JOB_ID"; sleep 600 & echo begun; '
+    setup = 'cd "$STOKER_SETUP_DIR"; env -i PATH="$PATH" sh -c "sleep 600 &"; echo begun $(mktemp part-XXXXXX); '
     setup += 'until [ -e /tmp/go ]; do sleep 0.1; done; rm /tmp/go'
     keys: dict[str, Any] = {"setup": setup, "run": 'ls "$STOKER_SETUP_DIR"; sleep 600', "image": "small"}
     first = submit(**keys)
@@ -100,8 +101,9 @@ def setup_is_taken_over_from_a_job_that_is_stopped() -> None:
     until("one takes over", lambda: any("begun" in log(job) for job in waiting))
     (second,) = (job for job in waiting if "begun" in log(job))
     sh(f"stoker exec {second} -- touch /tmp/go")
-    until("all run", lambda: all(f"part-{second}" in log(job) for job in waiting))
-    assert not any(f"part-{first}" in log(job) for job in waiting)
+    parts = {job: log(job).partition("begun ")[2].split()[0] for job in (first, second)}
+    until("all run", lambda: all(parts[second] in log(job).splitlines() for job in waiting))
+    assert not any(parts[first] in log(job) for job in waiting)
     assert "stopped before its program started" in log(first)
     sh(f"stoker cancel {' '.join(waiting)}")
 

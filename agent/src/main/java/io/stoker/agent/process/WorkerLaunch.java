@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import java.util.Set;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.container.Image;
@@ -223,13 +224,15 @@ record WorkerLaunch(
         }
         start.step("its workdir", work);
         new ScriptWarnings(directory, enclosure, user).write(order.spec(), work);
+        SortedMap<Integer, SortedMap<String, String>> ranks = environment.ranks(order);
         Optional<Path> setup =
                 setups.open(
                         order.spec(),
                         directory,
                         work,
                         image.map(one -> one.root().toString()).orElse(""),
-                        variables);
+                        variables,
+                        ranks.isEmpty() ? Set.of() : ranks.firstEntry().getValue().keySet());
         if (setup.isPresent() && user.isPresent()) {
             user.get().own(setup.get());
         }
@@ -263,7 +266,6 @@ record WorkerLaunch(
                 && order.gang().placeOf(order.allocation().rank()) == 0) {
             argv = wrappers.hold().apply(BatchScript.asTask(argv));
         }
-        SortedMap<Integer, SortedMap<String, String>> ranks = environment.ranks(order);
         if (!ranks.isEmpty()) {
             argv = RankStarter.command(manner(order.spec(), directory), ranks, argv);
         }

@@ -1,5 +1,6 @@
 package io.stoker.agent.setup;
 
+import java.util.Set;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.agent.cleanup.Cleanup;
@@ -49,25 +50,38 @@ public final class SetupCache {
     /// variables.
     ///
     /// @param image its root file system; empty for none
+    /// @param ofRank the variables that tell its ranks apart, if it starts several
     /// @return the entry, which its user must be able to write to
     public Optional<Path> open(
             JobSpec job,
             WorkerDirectory worker,
             Path work,
             String image,
-            Map<String, String> variables)
+            Map<String, String> variables,
+            Set<String> ofRank)
             throws IOException {
         Optional<String> command = SetupCommand.of(job);
         if (command.isEmpty()) {
             return Optional.empty();
         }
-        Path entry =
-                top.resolve(new SetupKey(job, worker.files(), work).compute(command.get(), image));
+        var key = new SetupKey(job, worker.files(), work, variables);
+        Path entry = top.resolve(key.compute(command.get(), image));
         link(worker, entry, job.user());
         if (!image.isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
             variables.put("STOKER_SETUP_CONTAINED", "1");
         }
         variables.put(DIRECTORY, entry.resolve("files").toString());
+        boolean eachRank = key.namesAny(ofRank);
+        if (eachRank || key.unshared().isPresent()) {
+            // `setup.sh` knows these two places.
+            variables.put(
+                    DIRECTORY,
+                    variables.get("STOKER_TMPDIR")
+                            + (eachRank ? "/.setup/rank/files" : "/.setup/files"));
+            worker.explain(
+                    "setup: not cached, because "
+                            + key.unshared().orElse("it uses a variable of its rank"));
+        }
         return Optional.of(entry);
     }
 
@@ -127,14 +141,14 @@ public final class SetupCache {
     /// Puts the programs that a worker's `setup` installs on its `PATH`, after the agent's own.
     public static void addToPath(WorkerDirectory worker, Map<String, String> variables) {
         entry(worker)
-                .ifPresent(entry ->
+                .ifPresent(_ ->
                         variables.computeIfPresent(
                                 "PATH",
                                 (_, path) -> {
                                     int end = path.indexOf(':') + 1;
                                     return path.substring(0, end)
-                                            + entry.resolve("files/bin")
-                                            + ":"
+                                            + variables.get(DIRECTORY)
+                                            + "/bin:"
                                             + path.substring(end);
                                 }));
     }

@@ -1,5 +1,11 @@
 package io.stoker.agent.setup;
 
+import java.nio.file.InvalidPathException;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.HashSet;
+import java.util.Set;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ContentHash;
 import io.stoker.model.JobSpec;
@@ -21,7 +27,7 @@ import java.util.regex.Pattern;
 /// Hashes what decides the result of a `setup`: its user, image and command, the project's
 /// manifests and lock files, and the variables and files that the command names, directly or in a
 /// named file. The rest of an upload is left out, so that an edit of the code does not install
-/// everything again.
+/// everything again. It also finds out whether the result may be shared at all.
 final class SetupKey {
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final int MAX_WORDS = 20_000;
@@ -33,6 +39,30 @@ final class SetupKey {
 
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\w$./+-]{1,255}+");
     private static final Pattern NAME = Pattern.compile("\\w++");
+
+    private static final Pattern VARIABLE = Pattern.compile("^~(?=/)|\\$\\{(\\w++)}|\\$(\\w++)");
+
+    /// Variables and files that belong to one worker, task or job.
+    private static final Pattern OF_WORKER =
+            Pattern.compile(
+                    "\\b(?!STOKER_(SETUP_DIR|TMPDIR)\\b)((STOKER|SLURM|SKYPILOT|PET|TORCHELASTIC)_\\w*+"
+                            + "|((LOCAL|GROUP|ROLE|NODE)_)?(RANK|WORLD_SIZE)|MASTER_(ADDR|PORT)"
+                            + "|(CUDA|ROCR|HIP|NVIDIA)_VISIBLE_DEVICES)\\b|/dev/shm|/proc/(self|\\$)");
+
+    /// `setup.sh` judges what a `setup` does with these.
+    private static final Set<String> FOLDERS =
+            Set.of("STOKER_TMPDIR", "TMPDIR", SetupCache.DIRECTORY);
+
+    /// Installers and compilers read these variables without being told.
+    private static final Pattern OF_INSTALLERS =
+            Pattern.compile(
+                    "(?i)(PIP|PIPX|PIPENV|UV|CONDA|MAMBA|POETRY|PDM|PIXI|SPACK|NPM|YARN|CARGO|RUSTUP|CMAKE|GIT|HF|AWS|USE|WITH)_.*"
+                            + "|.*(PATH|HOME|FLAGS|BUILD|ARCH_LIST|_ENV).*|PYENV_VERSION|CC|CXX");
+
+    /// What `stoker import skypilot` puts before a `setup` that uses none of these variables.
+    private static final Pattern SKYPILOT_PREAMBLE =
+            Pattern.compile(
+                    "(export SKYPILOT_.*\\n){1,10}if \\[ \\. -ef \"\\$\\{STOKER_NOTIFY%/\\*}/work\" ].*; fi\\n");
 
     /// Package managers read these without being told.
     private static final List<String> MANIFESTS =
@@ -52,9 +82,14 @@ final class SetupKey {
     private final SortedMap<String, String> parts = new TreeMap<>();
     private final Queue<String> texts = new ArrayDeque<>();
     private final ContentHash hash = new ContentHash();
+    private final Map<String, String> variables;
+    private final Set<String> names = new HashSet<>();
+    private Optional<String> unshared = Optional.empty();
     private int words;
 
-    SetupKey(JobSpec job, UserFiles files, Path work) {
+    /// @param variables those of the worker, with its secrets
+    SetupKey(JobSpec job, UserFiles files, Path work, Map<String, String> variables) {
+        this.variables = variables;
         this.job = job;
         this.files = files;
         this.work = work;
@@ -62,14 +97,14 @@ final class SetupKey {
 
     /// @param image its root file system; empty for none
     String compute(String command, String image) {
-        Map<String, String> variables = job.environment();
         parts.put("user", job.user() + " " + files.account().map(one -> one.uid()).orElse(-1));
         parts.put("command", command);
         parts.put("workdir", job.workingDirectory().orElse(""));
         parts.put("image", image);
         for (JobFeature feature : List.of(JobFeature.SCRIPT_CONTAINER, JobFeature.MOUNTS)) {
             parts.put(
-                    feature.name(), variables.getOrDefault(feature.reservedNames().getFirst(), ""));
+                    feature.name(),
+                    job.environment().getOrDefault(feature.reservedNames().getFirst(), ""));
         }
         String ofCommand = hashOfParts().substring(0, 12);
         addManifests(work);
@@ -78,23 +113,106 @@ final class SetupKey {
         for (int up = 1; !inUpload.isAbsolute() && up <= inUpload.getNameCount(); up++) {
             addManifests(work.resolve("../".repeat(up)));
         }
-        texts.add(command);
-        for (int read = 0; read <= MAX_FILES && !texts.isEmpty(); read++) {
-            String text = texts.remove();
-            NAME.matcher(text)
-                    .results()
-                    .map(found -> found.group())
-                    .filter(name -> variables.containsKey(name) && !name.startsWith("STOKER_"))
-                    .forEach(name ->
-                            parts.put("variable " + name, variables.getOrDefault(name, "")));
-            WORD.matcher(NO_INPUT.matcher(text).replaceAll(" "))
-                    .results()
-                    .map(found -> found.group())
-                    .distinct()
-                    .takeWhile(_ -> words++ < MAX_WORDS && texts.size() < MAX_FILES)
-                    .forEach(this::addFile);
+        String own = SKYPILOT_PREAMBLE.matcher(command).replaceFirst("");
+        var programs = new SetupPrograms(own, path -> script(path, !image.isEmpty()), this::expand);
+        programs.texts().forEach(this::addVariables);
+        addFiles(command);
+        try {
+            programs.inputs().stream().limit(MAX_WORDS).forEach(this::addInput);
+        } catch (InvalidPathException unencodable) {
+            unshare("it names a file that Stoker cannot read");
         }
-        return ofCommand + "-" + hashOfParts();
+        for (int read = 0; read < MAX_FILES && !texts.isEmpty(); read++) {
+            addVariables(texts.element());
+            addFiles(texts.remove());
+        }
+        job.environment().keySet().stream()
+                .map(name -> name.replace(JobSpec.SECRET, ""))
+                .filter(name ->
+                        OF_INSTALLERS.matcher(name).matches() && !OF_WORKER.matcher(name).find())
+                .forEach(name -> parts.put("variable " + name, variables.getOrDefault(name, "")));
+        programs.doubt().ifPresent(this::unshare);
+        if (!texts.isEmpty() || words > MAX_WORDS) {
+            unshare("it names more files than Stoker follows");
+        }
+        return ofCommand + "-" + (unshared.isPresent() ? "unshared" : hashOfParts());
+    }
+
+    /// {@return why no other worker may use the result} Known after [#compute].
+    Optional<String> unshared() {
+        return unshared;
+    }
+
+    /// {@return whether it may read one of these variables} Known after [#compute].
+    boolean namesAny(Set<String> others) {
+        return others.stream().anyMatch(names::contains);
+    }
+
+    private void unshare(String why) {
+        unshared = unshared.or(() -> Optional.of(why));
+    }
+
+    private void addVariables(String text) {
+        OF_WORKER
+                .matcher(text)
+                .results()
+                .findFirst()
+                .ifPresent(one -> unshare("it uses " + one.group()));
+        NAME.matcher(text)
+                .results()
+                .map(found -> found.group())
+                .filter(name ->
+                        names.add(name) && variables.containsKey(name) && !FOLDERS.contains(name))
+                .forEach(name -> parts.put("variable " + name, variables.getOrDefault(name, "")));
+    }
+
+    private void addFiles(String text) {
+        WORD.matcher(NO_INPUT.matcher(text).replaceAll(" "))
+                .results()
+                .map(found -> found.group())
+                .distinct()
+                .filter(name -> !name.startsWith("/"))
+                .takeWhile(_ -> words++ < MAX_WORDS)
+                .forEach(this::addFile);
+    }
+
+    private String expand(String word) {
+        return VARIABLE.matcher(word.replaceFirst("^\\$\\{?PWD}?/", "./"))
+                .replaceAll(found -> {
+                    String name =
+                            Stream.of(found.group(1), found.group(2))
+                                    .filter(Objects::nonNull)
+                                    .findFirst()
+                                    .orElse("HOME");
+                    return Matcher.quoteReplacement(variables.getOrDefault(name, found.group()));
+                });
+    }
+
+    /// An image has other files under an absolute path than the node.
+    private Optional<String> script(String path, boolean contained) {
+        try {
+            return contained && path.startsWith("/")
+                    ? Optional.empty()
+                    : Optional.of(files.text(work.resolve(path), MAX_FILE_BYTES));
+        } catch (IOException | InvalidPathException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /// Adds an argument that a program reads, with its variables filled in.
+    private void addInput(String argument) {
+        if (argument.matches("[^/=][^=]*[*?][^=]*|[*?][^=]*")) {
+            parts.put("pattern", job.environment().getOrDefault(JobFiles.UPLOAD, ""));
+        } else if (!argument.startsWith("/")) {
+            addFile(argument);
+        } else if (WORD.matcher(argument).matches() && !argument.matches("/(dev|proc|sys)/.*")) {
+            // A folder may be the target of an installation, so its existence does not count.
+            if (files.test(Path.of(argument), Files::isRegularFile)) {
+                addFile(argument);
+            } else {
+                addManifests(Path.of(argument));
+            }
+        }
     }
 
     /// {@return a glob for the keys that differ from this one only in files and variables}
@@ -110,18 +228,23 @@ final class SetupKey {
 
     private void addFile(String name) {
         Path file = work.resolve(name);
-        if (name.startsWith("/") || parts.containsKey("file " + name) || !files.exists(file)) {
+        if (name.isEmpty() || parts.containsKey("file " + name) || !files.exists(file)) {
             return;
         }
         addContent("file " + name, file).ifPresentOrElse(texts::add, () -> addManifests(file));
     }
 
-    /// Their words are not followed: most name the project's own code.
+    /// Their words are not followed: most name the project's own code. Only `setup.py` is a program.
     private void addManifests(Path folder) {
         for (String name : MANIFESTS) {
             Path file = folder.resolve(name);
             if (files.exists(file)) {
-                addContent("manifest " + work.relativize(file), file);
+                addContent(
+                                "manifest "
+                                        + (file.startsWith(work) ? work.relativize(file) : file),
+                                file)
+                        .filter(_ -> name.equals("setup.py"))
+                        .ifPresent(this::addVariables);
             }
         }
     }
@@ -134,7 +257,7 @@ final class SetupKey {
             return Optional.of(new String(bytes, StandardCharsets.UTF_8));
         } catch (IOException notSmallOrNotOwn) {
             String upload = job.environment().getOrDefault(JobFiles.UPLOAD, "");
-            parts.put(part, upload.isEmpty() ? changedAt(file) : upload);
+            parts.put(part, upload.isEmpty() || !file.startsWith(work) ? changedAt(file) : upload);
             return Optional.empty();
         }
     }

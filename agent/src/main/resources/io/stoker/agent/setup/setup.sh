@@ -77,21 +77,39 @@ _links_to_worker() {
     printf '%s\n' "$STOKER_SETUP_COMMAND" | grep -qE 'pip.* install.* (-e|--editable) +.?\.|poetry install'
 }
 
+# A link or a small file near the top that names this worker's directories would lead later jobs there.
+_names_worker() {
+    set -- -e "/${_worker##*/}/work" -e "/${_worker##*/}/tmp" -e "$STOKER_TMPDIR"
+    {
+        find "$STOKER_SETUP_DIR" -maxdepth 3 -type l -exec sh -c 'for _link; do readlink "$_link"; done' sh {} +
+        find "$STOKER_SETUP_DIR" -maxdepth 2 -type f -size -64 ! -name '*.log' -exec cat {} +
+    } 2>/dev/null | grep -qF "$@"
+}
+
+# Only this container has what was installed into it. Caches of installers do not count.
+_changed_container() {
+    _is_empty && [ ! -s "$_entry/made" ] && return
+    [ -n "$(find / -xdev \( -path "$_worker" -o -path "$_entry" -o -path /tmp -o -path /run -o -path /var/tmp -o -path /var/log \
+        -o -name .cache -o -name __pycache__ -o -name .conda -o -name pkgs -o -name .npm \) -prune \
+        -o -type f -newer "$_own/told" -print 2>/dev/null | head -n 1)" ]
+}
+
+_setup() { "${0%/*}/stoker-shell" -ec "$STOKER_SETUP_COMMAND" setup </dev/null >&2; }
+
 _run() {
+    [ "$_entry" != "$_own" ] || { _setup; return; }
     _files=$(_list_worker before; _list_temporary)
     { echo /; _list_shared; } >"$_entry/before"
-    "${0%/*}/stoker-shell" -ec "$STOKER_SETUP_COMMAND" setup </dev/null >&2 || return
+    _setup || return
     {
         _list_shared | grep -vxFf "$_entry/before"
         _list_shared | while IFS= read -r _name; do
             if [ -e "$_name/pyvenv.cfg" ] || [ -e "$_name/conda-meta" ]; then printf '%s\n' "$_name"; fi
         done
     } >"$_entry/made"
-    if [ "$(_list_worker after; _list_temporary)" != "$_files" ] || _links_to_worker ||
-        { [ -n "$STOKER_SETUP_CONTAINED" ] && [ ! -s "$_entry/made" ] && _is_empty; }; then
+    if [ "$(_list_worker after; _list_temporary)" != "$_files" ] || _links_to_worker || _names_worker ||
+        { [ -n "$STOKER_SETUP_CONTAINED" ] && _changed_container; }; then
         printf '%s\n' "$_worker" >"$_entry/only-for"
-    elif [ -n "$STOKER_SETUP_CONTAINED" ]; then
-        _say "later jobs get \$STOKER_SETUP_DIR from the cache, but no other change to this container"
     fi
 }
 
@@ -148,8 +166,24 @@ _lost_a_file() {
 
 _is_for_another() { [ -e "$_entry/only-for" ] && read -r _name <"$_entry/only-for" && [ "$_name" != "$_worker" ]; }
 
+# _move_to ENTRY: the agent has put another entry on the PATH.
+_move_to() {
+    # shellcheck disable=SC2123
+    case $PATH in *"$STOKER_SETUP_DIR"/*) PATH=${PATH%%"$STOKER_SETUP_DIR"/*}$1/files/${PATH#*"$STOKER_SETUP_DIR"/} ;; esac
+    _entry=$1 STOKER_SETUP_DIR=$1/files
+}
+
+# The agent names an entry in the worker's own directory for a setup that is not cached.
+_for=worker
+if [ "$_entry" = "$_own/rank" ]; then
+    _own=$_own/rank-$LOCAL_RANK _for=rank
+    _move_to "$_own"
+fi
 # A worker's later ranks and steps keep the decision of its first.
-if [ ! -e "$_own/ready" ]; then
+if [ "$_entry" = "$_own" ]; then
+    mkdir -p "$_own/told" || exit 126
+    _require "running for this $_for, in $STOKER_SETUP_DIR"
+elif [ ! -e "$_own/ready" ]; then
     mkdir -p "$_own" || exit 126
     if [ -e "$_entry/done" ] && [ ! -e "$_entry/only-for" ] && _is_empty; then
         if [ -e "$_entry/superseded" ] || _lost_a_file; then rm -f "$_entry/done"; fi
@@ -158,9 +192,7 @@ if [ ! -e "$_own/ready" ]; then
     if _is_for_another || _lost_a_file || { [ -e "$_entry/superseded" ] && [ -s "$_entry/made" ] && [ ! -e "$_own/told" ]; }; then true >"$_own/used"; fi
 fi
 if [ -e "$_own/used" ]; then
-    # shellcheck disable=SC2123 # The agent has put the shared entry on it.
-    case $PATH in *"$STOKER_SETUP_DIR"/*) PATH=${PATH%%"$STOKER_SETUP_DIR"/*}$_own/files/${PATH#*"$STOKER_SETUP_DIR"/} ;; esac
-    _entry=$_own STOKER_SETUP_DIR=$_own/files
+    _move_to "$_own"
     _require "running again, because only \$STOKER_SETUP_DIR is cached and this setup needs files outside it"
 elif mkdir "$_own/told" 2>/dev/null; then
     _say "skipped, using this node's cache $STOKER_SETUP_DIR"

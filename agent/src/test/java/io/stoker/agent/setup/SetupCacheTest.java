@@ -3,6 +3,8 @@ package io.stoker.agent.setup;
 import static io.stoker.agent.TestWaits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.spec.text.ShellText;
+import java.util.Set;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -33,6 +35,8 @@ class SetupCacheTest {
     private SetupCache cache;
     private final List<Process> started = new ArrayList<>();
     private int jobs;
+    private String secret = "";
+    private Set<String> ofRank = Set.of();
 
     private record Worker(WorkerDirectory directory, Path entry, Map<String, String> variables) {
         String log() throws IOException {
@@ -68,10 +72,11 @@ class SetupCacheTest {
                         .withUser(user)
                         .withWorkload(new Workload.Exec(List.of("x")))
                         .withEnvironment(variables);
-        Path entry = cache.open(job, directory, data, "", variables).orElseThrow();
         variables.put("STOKER_JOB_ID", "" + jobs);
         variables.put("STOKER_TMPDIR", directory.temporary().toString());
         variables.put("STOKER_NOTIFY", directory.notifications().toString());
+        variables.put("SECRET", secret);
+        Path entry = cache.open(job, directory, data, "", variables, ofRank).orElseThrow();
         return new Worker(directory, entry, variables);
     }
 
@@ -84,8 +89,12 @@ class SetupCacheTest {
     }
 
     private String run(Worker worker, Path folder, String text) throws Exception {
+        String ofAgent =
+                Files.exists(worker.directory().log()) && worker.log().contains("not cached")
+                        ? worker.log()
+                        : "";
         assertThat(start(worker, folder, text).waitFor()).as(worker.log()).isZero();
-        return worker.log();
+        return ofAgent + worker.log();
     }
 
     private Process start(Worker worker, Path folder, String text) throws IOException {
@@ -120,7 +129,7 @@ class SetupCacheTest {
     @Test
     void aWaiterStartsFromNothingWhenTheSetupIsKilled() throws Exception {
         String setup =
-                "touch \"$STOKER_SETUP_DIR/of-$STOKER_JOB_ID\"; echo begun; [ $STOKER_JOB_ID = 2 ] || sleep 600";
+                "echo >>tries; n=$(wc -l <tries); touch \"$STOKER_SETUP_DIR/of-$n\"; echo begun; [ $n = 2 ] || sleep 600";
         Worker first = worker(setup);
         Worker second = worker(setup);
         Process hanging = start(first);
@@ -164,6 +173,111 @@ class SetupCacheTest {
         assertThat(worker("ada", setup, edited).entry()).isNotEqualTo(entry);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo $STOKER_JOB_ID",
+                "sh outer.sh",
+                ". ./inner.sh",
+                "DATA/outer.sh",
+                "cd sub; sh harmless.sh",
+                "eval echo \\$$(echo stoker_job_id | tr a-z A-Z)",
+                "n=$(echo stoker_job_id | tr a-z A-Z); echo ${!n}",
+                "env | grep -i ^stoker_job_id | cut -d= -f2",
+                "set | grep -i ^stoker_job_id | cut -d= -f2",
+                "echo \"`./program`\"",
+                "cat <<END\n$(./program)\nEND\n:",
+                "if true; then X=1 ./program; fi",
+                "f() { ./program; }; f",
+                "cat <(./program)",
+                "echo ./program | sh",
+                "bash -ec './program'",
+                "find . -name program -exec {} \\;",
+                "case a in a) ./program;; esac",
+                "[[ a && b ]] && ./program"
+            })
+    void eachJobGetsItsOwnResultHoweverItReadsItsId(String reading) throws Exception {
+        script("outer.sh", "#!/bin/sh\nsh inner.sh");
+        script("inner.sh", "echo $STOKER_JOB_ID");
+        script("harmless.sh", "true");
+        script("sub/harmless.sh", "echo $STOKER_JOB_ID");
+        script("program", "#!/usr/bin/awk -f\nBEGIN { print ENVIRON[toupper(\"stoker_job_id\")] }");
+        String setup =
+                "{ %s; } >$STOKER_SETUP_DIR/id".formatted(reading.replace("DATA", "" + data));
+
+        for (int job = 1; job <= 2; job++) {
+            assertThat(run(worker(setup), data, "cat $STOKER_SETUP_DIR/id"))
+                    .contains("not cached, because", "running for this worker")
+                    .endsWith("finished\n" + job + "\n");
+        }
+    }
+
+    private void script(String name, String text) throws IOException {
+        Files.createDirectories(data.resolve(name).getParent());
+        Files.writeString(data.resolve(name), text + "\n").toFile().setExecutable(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "python3 -m venv \"$STOKER_SETUP_DIR\"\npip install -r requirements.txt 'torch>=2' 2>&1 | tail",
+                "uv sync --frozen # and (nothing) else",
+                "set -eu; . .venv/bin/activate && python3.12 -m pip install \\\n -U pip >/dev/null",
+                "eval \"$(conda shell.bash hook)\"; conda env create -q -p \"$STOKER_SETUP_DIR/env\"",
+                "command -v uv || /opt/bin/pip install uv; for p in a b; do uv pip install $p & done; wait",
+                "chmod +x install.sh; ./install.sh",
+                "env -i PATH=\"$PATH\" python3 download.py \"$STOKER_SETUP_DIR\""
+            })
+    void ordinaryInstallationsAreShared(String setup) throws IOException {
+        script("install.sh", "#!/usr/bin/env bash\npip install -r requirements.txt");
+        script("requirements.txt", "numpy");
+        script("Makefile", "train:\n\techo $$SLURM_JOB_ID");
+        Worker first = worker("ada", setup, Map.of("LR", "1"));
+
+        assertThat(first.directory().log()).doesNotExist();
+        assertThat(worker("ada", setup, Map.of("LR", "2")).variables())
+                .containsEntry(SetupCache.DIRECTORY, first.entry() + "/files");
+    }
+
+    @Test
+    void anImportedSkyPilotTaskIsShared() throws IOException {
+        String text =
+                """
+                export SKYPILOT_NODE_RANK=$STOKER_RANK
+                export SKYPILOT_NODE_IPS=$(sed 's/a/b/' "$STOKER_GANG_FILE")
+                if [ . -ef "${STOKER_NOTIFY%/*}/work" ]; then cd "$STOKER_SETUP_DIR/workdir" || exit; fi
+                pip install 'a b'
+                """;
+        assertThat(worker(ShellText.line(List.of("bash", "-c", text))).directory().log())
+                .doesNotExist();
+    }
+
+    @Test
+    void secretsInstallersVariablesAndFilesBehindVariablesCount() throws IOException {
+        String setup = "pip install --extra-index-url $SECRET -r $LISTS/needs.txt";
+        Map<String, String> lists = Map.of("LISTS", data + "/lists");
+        script("lists/needs.txt", "numpy");
+        List<Path> entries = new ArrayList<>(List.of(worker("ada", setup, lists).entry()));
+        secret = "rotated";
+        entries.add(worker("ada", setup, lists).entry());
+        script("lists/needs.txt", "scipy");
+        entries.add(worker("ada", setup, lists).entry());
+        entries.add(worker("ada", setup, Map.of("LISTS", data + "/lists", "PIP_PRE", "1")).entry());
+
+        assertThat(entries).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void runsForEachRankWhereItUsesTheRank() throws Exception {
+        ofRank = Set.of("LOCAL_RANK");
+        Worker worker = worker("echo shard $LOCAL_RANK >$STOKER_SETUP_DIR/data");
+        for (String rank : List.of("0", "1")) {
+            worker.variables().put("LOCAL_RANK", rank);
+            assertThat(run(worker, data, "cat $STOKER_SETUP_DIR/data"))
+                    .endsWith("shard " + rank + "\n");
+        }
+    }
+
     @Test
     void prunesByAgeAndSizeButNeverWhatIsInUse() throws IOException {
         List<Path> entries = new ArrayList<>();
@@ -187,6 +301,7 @@ class SetupCacheTest {
             strings = {
                 "mkdir .venv $STOKER_SETUP_DIR/tool; pwd >.venv/home",
                 "pwd >home",
+                "pwd >$STOKER_SETUP_DIR/project",
                 "d=$STOKER_SETUP_DIR/lib/python3/site-packages; mkdir -p $d; pwd >$d/project.pth"
             })
     void runsOnceInEachWorkerWhereItsResultNeedsTheWorkersFolder(String setup) throws Exception {
