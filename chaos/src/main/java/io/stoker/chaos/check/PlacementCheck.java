@@ -47,7 +47,7 @@ final class PlacementCheck implements Check {
         }
         switch (event) {
             case Event.GangPlaced e -> {
-                placed(e.jobId(), e.workers(), state);
+                placed(e.jobId(), e.workers(), false, state);
                 predateLimits.remove(e.jobId());
             }
             case Event.JobRequeued e when now == limitChangedAt -> stoppedAtChange.add(e.jobId());
@@ -56,8 +56,8 @@ final class PlacementCheck implements Check {
                     predateLimits.add(e.jobId());
             case Event.ClaimDropped e -> predateLimits.remove(e.jobId());
             case PodEvent.WorkerMoved e when e.fromNodeId() != e.to().nodeId() ->
-                    placed(e.jobId(), List.of(e.to()), state);
-            case Event.GangGrown e -> placed(e.jobId(), e.joining(), state);
+                    placed(e.jobId(), List.of(e.to()), false, state);
+            case Event.GangGrown e -> placed(e.jobId(), e.joining(), true, state);
             case Event.FaultOpened e
                     when e.quarantined()
                             && e.fault().gpu() >= 0
@@ -71,7 +71,7 @@ final class PlacementCheck implements Check {
         }
     }
 
-    private void placed(long jobId, List<Allocation> workers, ClusterState state) {
+    private void placed(long jobId, List<Allocation> workers, boolean grows, ClusterState state) {
         Job job = Objects.requireNonNull(state.jobs().get(jobId));
         JobSpec spec = job.spec();
         long at = state.lastAt();
@@ -108,7 +108,9 @@ final class PlacementCheck implements Check {
         }
         Capacity cluster = Capacity.of(state, at);
         var queues = new QueueRules(cluster);
-        if (!predateLimits.contains(jobId)) {
+        if (!predateLimits.contains(jobId) && grows) {
+            require(queues.withinGpuLimits(spec), "queue-limit-exceeded", job);
+        } else if (!predateLimits.contains(jobId)) {
             require(queues.withinLimits(spec, 0, 0), "queue-limit-exceeded", job);
             require(queues.throttleAllows(job, 0), "array-limit-exceeded", job);
         }

@@ -64,6 +64,11 @@ public record QueueRules(Capacity cluster) {
         return queues(job).allMatch(queue -> withinLimits(queue, job, jobs, gpuMilli));
     }
 
+    /// A gang that grows adds no job, so a limit on jobs does not bind it.
+    public boolean withinGpuLimits(JobSpec job) {
+        return queues(job).allMatch(queue -> withinGpuLimits(queue, job, 0));
+    }
+
     private Stream<QueueSpec> queues(JobSpec job) {
         return JobQueues.of(job).stream().map(cluster.state().queues()::get);
     }
@@ -71,10 +76,16 @@ public record QueueRules(Capacity cluster) {
     private boolean withinLimits(QueueSpec queue, JobSpec job, int jobs, long gpuMilli) {
         Predicate<JobSpec> ofQueue = other -> JobQueues.of(other).contains(queue.name());
         Predicate<JobSpec> ofUser = ofQueue.and(other -> other.user().equals(job.user()));
-        return within(cluster.held(ofQueue) + gpuMilli, queue.maxGpuMilli())
-                && within(cluster.held(ofUser) + gpuMilli, queue.maxGpuMilliPerUser())
+        return withinGpuLimits(queue, job, gpuMilli)
                 && within(count(ofQueue) + jobs, queue.maxJobsRunning())
                 && within(count(ofUser) + jobs, queue.maxJobsPerUser());
+    }
+
+    private boolean withinGpuLimits(QueueSpec queue, JobSpec job, long gpuMilli) {
+        Predicate<JobSpec> ofQueue = other -> JobQueues.of(other).contains(queue.name());
+        Predicate<JobSpec> ofUser = ofQueue.and(other -> other.user().equals(job.user()));
+        return within(cluster.held(ofQueue) + gpuMilli, queue.maxGpuMilli())
+                && within(cluster.held(ofUser) + gpuMilli, queue.maxGpuMilliPerUser());
     }
 
     public boolean throttleAllows(Job job, int moreTasks) {
