@@ -28,9 +28,6 @@ public final class Cleanup {
 
     private static final Logger LOG = LoggerFactory.getLogger(Cleanup.class);
 
-    /// A disk has room until `StokerDiskAlmostFull` fires.
-    private static final int FREE_PART = 20;
-
     private final DiskUse use = new DiskUse();
     private final List<Item<Target>> items = new ArrayList<>();
 
@@ -76,7 +73,7 @@ public final class Cleanup {
             return 0; // The limit is a part of a size that is not known.
         }
         use.finish();
-        long lackingBytes = Math.max(0, disk.totalBytes() / FREE_PART - disk.freeBytes());
+        long lackingBytes = disk.shortOf(0);
         long usedBytes = Eviction.bytes(items);
         String why =
                 "early, because such files took %s there and %s allows %s"

@@ -17,6 +17,7 @@ public record DiskSpace(long freeBytes, long totalBytes, long freeInodes, long t
     private static final long MAX_RESERVE_BYTES = 512L << 20;
     private static final long MAX_RESERVE_INODES = 1_000;
     private static final int RESERVE_PART = 100;
+    private static final int ROOM_PART = 20;
 
     /// Java's `FileStore` knows no inodes.
     private static final MethodHandle STATVFS =
@@ -35,6 +36,12 @@ public record DiskSpace(long freeBytes, long totalBytes, long freeInodes, long t
         } catch (Throwable bug) {
             throw new IllegalStateException("statvfs could not be called", bug);
         }
+    }
+
+    /// {@return what must be deleted for the disk to have room after `bytes` more} It has room
+    /// until `StokerDiskAlmostFull` fires.
+    public long shortOf(long bytes) {
+        return Math.max(0, totalBytes / ROOM_PART + bytes - freeBytes);
     }
 
     /// {@return what is too scarce for new work: `space`, `inodes`, or empty}

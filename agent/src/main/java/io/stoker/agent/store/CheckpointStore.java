@@ -1,5 +1,7 @@
 package io.stoker.agent.store;
 
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ChunkSizes;
@@ -43,6 +45,7 @@ public final class CheckpointStore {
     private static final int MOST_LOOKS = 100;
 
     private final Shelves shelves;
+    private final Overflow overflow;
     private final StoreSettings settings;
     private final Lanes lanes;
     private final Lanes restoreLanes;
@@ -65,6 +68,9 @@ public final class CheckpointStore {
         this.restoreLanes = new Lanes(settings.lanes(), threads, restoreProgress::incrementAndGet);
         this.clock = clock;
         this.shelves = Shelves.open(disk, directory, clock.millis() * 1_000);
+        this.overflow =
+                new Overflow(
+                        shelves, directory, settings.retention().mostBytes(), this::expendable);
     }
 
     /// Opens the store in a directory, which one process may use at a time. What an interrupted
@@ -162,7 +168,7 @@ public final class CheckpointStore {
         return wholeOrNothing(
                 origin.jobId(),
                 () -> Survey.of(source, opening).bytes(),
-                () -> takeOnce(origin, source, name, opening));
+                limitBytes -> takeOnce(origin, source, name, opening, limitBytes));
     }
 
     private interface Work<T> {
@@ -170,7 +176,8 @@ public final class CheckpointStore {
     }
 
     /// Gives back the room of chunks that were written for a checkpoint which came to nothing.
-    private <T> T wholeOrNothing(long jobId, Work<Long> bytes, Work<T> work) throws IOException {
+    private <T> T wholeOrNothing(long jobId, Work<Long> bytes, Overflow.Writing<T> work)
+            throws IOException {
         try {
             return withRoom(bytes, work);
         } catch (IOException | RuntimeException failed) {
@@ -183,14 +190,11 @@ public final class CheckpointStore {
         }
     }
 
-    private <T> T withRoom(Work<Long> bytes, Work<T> work) throws IOException {
+    private <T> T withRoom(Work<Long> bytes, Overflow.Writing<T> work) throws IOException {
         try {
-            return work.run();
+            return work.run(overflow.limitBytes());
         } catch (StoreFullException full) {
-            if (!makeRoom(bytes.run())) {
-                throw full;
-            }
-            return work.run();
+            return overflow.write(bytes.run(), work, full);
         }
     }
 
@@ -202,17 +206,14 @@ public final class CheckpointStore {
         }
     }
 
-    private Room room() {
-        return new Room(settings.retention().mostBytes(), shelves.usedBytes());
-    }
-
-    private Taken takeOnce(Origin origin, Path source, String name, Opening opening)
+    private Taken takeOnce(
+            Origin origin, Path source, String name, Opening opening, long limitBytes)
             throws IOException {
         try (Shelves.Shelf shelf = shelves.use(origin.jobId());
                 JobChunks chunks = shelf.chunks()) {
             Survey survey = settled(source, opening);
             requireBearable(survey.bytes());
-            Room room = room();
+            Room room = new Room(limitBytes, shelves.usedBytes());
             Optional<Manifest> last = shelf.newest(origin.series());
             ChunkSizes sizes = sizes(survey.bytes(), last);
             Intake intake = new Intake(chunks, settings, sizes, lanes, room, opening);
@@ -359,13 +360,15 @@ public final class CheckpointStore {
         Manifest manifest = Manifest.parse(id, from.manifest(id));
         requireBearable(manifest.size());
         long jobId = manifest.content().getJobId();
-        return wholeOrNothing(jobId, manifest::size, () -> fetchOnce(manifest, from));
+        return wholeOrNothing(
+                jobId, manifest::size, limitBytes -> fetchOnce(manifest, from, limitBytes));
     }
 
-    private Kept fetchOnce(Manifest manifest, CheckpointSource from) throws IOException {
+    private Kept fetchOnce(Manifest manifest, CheckpointSource from, long limitBytes)
+            throws IOException {
         try (Shelves.Shelf shelf = shelves.use(manifest.content().getJobId());
                 JobChunks chunks = shelf.chunks()) {
-            Room room = room();
+            Room room = new Room(limitBytes, shelves.usedBytes());
             Reception reception = new Reception(manifest, chunks, restoreLanes, from, room);
             reception.run();
             shelf.add(manifest);
@@ -460,21 +463,15 @@ public final class CheckpointStore {
                 : Retention.Status.UNSIGNED;
     }
 
-    private boolean makeRoom(long bytes) throws IOException {
-        long before = shelves.usedBytes();
-        long goal = settings.retention().mostBytes() - bytes;
-        List<Kept> expendable =
-                settings.retention()
-                        .expendable(
-                                shelves.all(),
-                                job -> shelves.endedAt(job).isPresent(),
-                                this::status);
-        for (Kept one : expendable) {
-            if (shelves.usedBytes() <= goal) {
-                break;
-            }
-            shelves.drop(one.origin().jobId(), List.of(one));
-        }
-        return shelves.usedBytes() < before;
+    /// The last checkpoint of a job that may be resumed goes after all that newer ones replace.
+    private List<Kept> expendable() {
+        long now = clock.millis();
+        return Stream.<LongPredicate>of(
+                        job -> shelves.endedAt(job).orElse(Long.MAX_VALUE) <= now,
+                        job -> shelves.endedAt(job).isPresent())
+                .flatMap(over ->
+                        settings.retention().expendable(shelves.all(), over, this::status).stream())
+                .distinct()
+                .toList();
     }
 }

@@ -147,6 +147,10 @@ final class Shelves {
         return usedBytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    long usedBytes(long jobId) {
+        return usedBytes.getOrDefault(jobId, 0L);
+    }
+
     /// One at a time: who looks last has seen what all others wrote.
     private synchronized void measure(long jobId) throws IOException {
         long bytes = size(place(jobId));

@@ -3,6 +3,7 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Arrays;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ChunkSizes;
 import io.stoker.agent.store.disk.ChangedMeanwhileException;
@@ -373,8 +374,24 @@ class CheckpointStoreTest {
         assertThatThrownBy(() -> save(store, 4, noise(6 * MIB)))
                 .isInstanceOf(StoreFullException.class)
                 .hasMessageContaining("it may use 5 MiB of this node's disk");
-        assertThat(store.kept(7)).extracting(one -> one.origin().step()).containsExactly(3L);
-        assertThat(store().usedBytes()).isEqualTo(store.usedBytes()).isLessThan(3L * MIB);
+        assertThat(store.kept(7)).extracting(one -> one.origin().step()).containsExactly(2L, 3L);
+        assertThat(store().usedBytes()).isEqualTo(store.usedBytes()).isLessThan(5L * MIB);
+    }
+
+    @Test
+    void makesRoomForWhatACheckpointTakesAndNotForItsHoles() throws IOException {
+        CheckpointStore store =
+                store(StoreSettings.DEFAULT.withRetention(new Retention(9, 0, 7L * MIB)));
+        for (int step = 1; step <= 3; step++) {
+            save(store, step, noise(2 * MIB));
+        }
+
+        save(store, 4, Arrays.copyOf(noise(2 * MIB), 12 * MIB));
+
+        assertThat(store.kept(7))
+                .extracting(one -> one.origin().step())
+                .containsExactly(2L, 3L, 4L);
+        assertThat(store.usedBytes()).isLessThan(7L * MIB);
     }
 
     @Test

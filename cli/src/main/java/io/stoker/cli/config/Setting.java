@@ -183,7 +183,7 @@ public enum Setting {
             "nodeOutputLimit",
             "",
             Kind.SIZE,
-            "maximum disk space for outputs of ended jobs on this node, such as 500GiB; the oldest are deleted first. Default a fifth of the disk"),
+            "maximum disk space for outputs of ended jobs on this node, such as 500GiB; the user with most loses the oldest first. Default a fifth of the disk"),
     NODE_LOG_LIMIT(
             "nodeLogLimit",
             "256MiB",

@@ -21,6 +21,8 @@ final class Unneeded {
         for (JobImage job : views.jobs()) {
             if (!job.state().terminal()) {
                 read.addAll(job.spec().inputs());
+                // A task that was requeued writes into the folder of its array, which may be over.
+                job.spec().task().ifPresent(task -> read.add(task.arrayId()));
             }
         }
         views.schedules().forEach(one -> read.addAll(one.spec().job().inputs()));
