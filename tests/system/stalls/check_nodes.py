@@ -57,9 +57,9 @@ def a_node_without_its_mount_fails_no_task() -> None:
 def a_node_on_which_programs_fail_gets_no_further_tasks() -> None:
     shell("mkdir libraries; touch libraries/cuda")
     on("n2", "mount -t tmpfs tmpfs libraries")
-    array = submit(f"test -e {TOP}/libraries/cuda && sleep 2", array="1-30", retries=0)
+    array = submit(f"test -e {TOP}/libraries/cuda && sleep 2", array="1-80", retries=0)
     await_state("FAILED", array)
-    assert status(array)["tasks"]["failed"] == 4, status(array)
+    assert status(array)["tasks"]["failed"] <= 8, status(array)
     until("n2 is avoided", lambda: "n2" in output("root", "events", "--type", "NodeAvoided"))
     assert "accepts jobs again" in output("root", "undrain", "n2")
 

@@ -1,5 +1,9 @@
 package io.stoker.control;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.TreeMap;
+import io.stoker.model.Draws;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.ArrayRules;
@@ -244,6 +248,81 @@ class FailingNodeTest {
         assertThat(t.events).noneMatch(NodeFaultEvent.NodeAvoided.class::isInstance);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void badValuesOfTwoUsersBlameNoNode(int seed) {
+        Draws draws = Draws.stream(seed, "sweeps");
+        int bad = 2 + draws.below(5);
+        nodes(3);
+        runMillis = 3_600_000;
+        result = order -> value(order.spec()) > 1 ? FAILED : WorkerExit.SUCCESS;
+        RetryRules retries = draws.happens(0.5) ? RetryRules.NONE : RetryRules.DEFAULT;
+        for (String user : List.of("ada", "bob")) {
+            if (seed % 2 == 0) {
+                t.submit(array(1 + bad).withUser(user).withRetries(retries));
+            } else {
+                for (int value = 1; value <= 1 + bad; value++) {
+                    t.submit(
+                            JOB.withUser(user)
+                                    .withRetries(retries)
+                                    .withEnvironment(new TreeMap<>(Map.of("VALUE", "" + value))));
+                }
+            }
+            pass(1);
+        }
+        pass(100);
+        long other = t.submit(JOB.withUser("cy"));
+        pass(1);
+
+        assertThat(t.stateOf(other)).isEqualTo(JobState.RUNNING);
+        assertThat(t.events)
+                .noneMatch(one ->
+                        one instanceof NodeFaultEvent.NodeAvoided
+                                || one instanceof Event.NodeDrained);
+    }
+
+    private static int value(JobSpec job) {
+        return job.task()
+                .map(task -> task.index())
+                .orElseGet(() -> Integer.valueOf(job.environment().getOrDefault("VALUE", "0")));
+    }
+
+    @Test
+    void badValuesInTheMiddleOfASweepBlameNoNodeAndLeaveItToTheRest() {
+        nodes(3);
+        result =
+                order ->
+                        value(order.spec()) > 2 && value(order.spec()) < 7
+                                ? FAILED
+                                : WorkerExit.SUCCESS;
+        runMillis = 60_000;
+        t.submit(array(30));
+
+        pass(55);
+
+        assertThat(running).hasSize(3);
+        assertThat(t.events).noneMatch(NodeFaultEvent.NodeAvoided.class::isInstance);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatFailsEveryTaskOfTwoSweepsIsFound(boolean retries) {
+        nodes(3);
+        broken(1, FAILED);
+        runMillis = 2_000;
+        for (String user : List.of("ada", "bob")) {
+            t.submit(
+                    array(60)
+                            .withUser(user)
+                            .withRetries(retries ? RetryRules.DEFAULT : RetryRules.NONE));
+        }
+
+        pass(150);
+
+        assertThat(drained()).containsExactly(0);
+        assertThat(ended(JobState.FAILED)).isLessThanOrEqualTo(retries ? 0 : 10);
+    }
+
     @Test
     void twoUsersFailuresDrainNodesWithinTheLimitAndForHalfAnHour() {
         nodes(4);
@@ -314,14 +393,15 @@ class FailingNodeTest {
     }
 
     @Test
-    void anArrayWithoutRetriesLosesOnlyTheTasksThatABrokenNodeGotFirst() {
+    void anArrayWithoutRetriesLosesTwoRoundsOfTasksToABrokenNode() {
         nodes(3);
         broken(1, FAILED);
-        t.submit(array(30).withWorker(WorkerRequest.gpus(1)));
+        t.submit(array(100).withWorker(WorkerRequest.gpus(1)));
 
-        pass(60);
+        pass(100);
 
-        assertThat(ended(JobState.COMPLETED)).isEqualTo(26);
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(92);
+        assertThat(t.events).anyMatch(NodeFaultEvent.NodeAvoided.class::isInstance);
     }
 
     @Test

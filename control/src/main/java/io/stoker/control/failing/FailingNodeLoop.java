@@ -1,10 +1,12 @@
 package io.stoker.control.failing;
 
+import static io.stoker.control.failing.UserEvidence.FAILURES_NEEDED;
+import static io.stoker.control.failing.WaitingJobs.counts;
+
 import io.stoker.control.failing.UserEvidence.Failure;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
-import io.stoker.control.node.StartRefusals;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.Attempt;
@@ -16,15 +18,12 @@ import io.stoker.model.Cause;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.reason.DrainSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Finds nodes that keep failing work which runs elsewhere. Such a node is first avoided by the
 /// jobs of the user who met the failures. A user can make jobs fail on any one node, so a drain
@@ -35,14 +34,12 @@ public final class FailingNodeLoop implements Loop {
     /// A program that fails later than this has found its node working.
     private static final long QUICK_MILLIS = 60_000;
 
-    private static final int FAILURES_NEEDED = 4;
     private static final int MAX_COUNTED_OF_ONE_USER = 2;
     private static final long FIRST_AVOID_MILLIS = 5 * 60_000;
-    private static final long FAILED_JOB_AVOID_MILLIS = 24 * 3_600_000;
     private static final long DRAIN_MILLIS = 30 * 60_000;
     private static final long REVIEW_MILLIS = 100;
     private static final long VERDICT_MILLIS = 10_000;
-    private static final int MAX_JOBS_IN_COMMAND = 1_000;
+    private static final int PAUSE_FACTOR = 4;
 
     private record Avoidance(long since, long untilAt) {}
 
@@ -55,6 +52,9 @@ public final class FailingNodeLoop implements Loop {
     /// By user and node.
     private final TreeMap<String, TreeMap<Integer, Avoidance>> avoided = new TreeMap<>();
 
+    /// The same, for single batches.
+    private final TreeMap<String, TreeMap<Integer, Avoidance>> paused = new TreeMap<>();
+
     /// By node: when the newest job that succeeded there was placed.
     private final TreeMap<Integer, Long> workedAt = new TreeMap<>();
 
@@ -63,7 +63,7 @@ public final class FailingNodeLoop implements Loop {
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
-        List.of(users, reviewAt, avoided, workedAt, drains).forEach(Map::clear);
+        List.of(users, reviewAt, avoided, paused, workedAt, drains).forEach(Map::clear);
         nextAt = Long.MAX_VALUE;
         state.jobs()
                 .forEach(job -> {
@@ -120,7 +120,9 @@ public final class FailingNodeLoop implements Loop {
             return false;
         }
         boolean wasAvoided =
-                avoided.values().stream().anyMatch(nodes -> nodes.containsKey(command.nodeId()));
+                Stream.of(avoided, paused)
+                        .flatMap(all -> all.values().stream())
+                        .anyMatch(nodes -> nodes.containsKey(command.nodeId()));
         forget(command.nodeId());
         return wasAvoided;
     }
@@ -128,11 +130,8 @@ public final class FailingNodeLoop implements Loop {
     private void forget(int nodeId) {
         users.values().forEach(evidence -> evidence.forget(nodeId));
         avoided.values().forEach(nodes -> nodes.remove(nodeId));
+        paused.values().forEach(nodes -> nodes.remove(nodeId));
         workedAt.remove(nodeId);
-    }
-
-    private static boolean counts(Job job) {
-        return job.spec().realm() == Realm.REAL && !job.spec().workload().standsForPods();
     }
 
     private static boolean isDrainedHere(Node node) {
@@ -148,23 +147,19 @@ public final class FailingNodeLoop implements Loop {
             wakeAt(now, actions);
         }
         evidence(job);
-        if (avoided.get(job.spec().user()) instanceof TreeMap<Integer, Avoidance> nodes) {
-            nodes.forEach((nodeId, one) -> {
-                if (now < one.untilAt()) {
-                    long untilAt =
-                            failedOn(job, nodeId) ? now + FAILED_JOB_AVOID_MILLIS : one.untilAt();
-                    keepOff(now, nodeId, List.of(job.id()), untilAt, actions);
-                }
-            });
-        }
-    }
-
-    /// Such a job is first in line, and would use up its retries on testing the node.
-    private static boolean failedOn(Job job, int nodeId) {
-        return job.attempts().stream()
-                .anyMatch(one ->
-                        one.cause() == Cause.USER_ERROR
-                                && one.at(0).allocation().nodeId() == nodeId);
+        avoided.getOrDefault(job.spec().user(), new TreeMap<>())
+                .forEach((nodeId, one) -> {
+                    if (now < one.untilAt()) {
+                        WaitingJobs.keepOff(now, nodeId, List.of(job), one.untilAt(), actions);
+                    }
+                });
+        paused.getOrDefault(job.spec().user(), new TreeMap<>())
+                .forEach((nodeId, one) -> {
+                    if (evidence(job).suspicious(now, nodeId, 0).stream()
+                            .anyMatch(failure -> failure.isSameBatch(job))) {
+                        WaitingJobs.keepOff(now, nodeId, List.of(job), one.untilAt(), actions);
+                    }
+                });
     }
 
     private void exited(long now, Event.WorkerExited e, ClusterState state, Actions actions) {
@@ -187,13 +182,28 @@ public final class FailingNodeLoop implements Loop {
             evidence(job).worked(now, worker);
         } else if (exit.refused() || quick) {
             evidence(job).failed(new Failure(now, worker, exit.refused(), ranMillis));
-            if (!exit.refused()
-                    && job.state().terminal()
-                    && state.has(ClusterFeature.FAILING_NODE_DRAINS)) {
-                awaitVerdict(now, job, worker.allocation().nodeId(), state, actions);
+            if (!exit.refused() && state.has(ClusterFeature.FAILING_NODE_DRAINS)) {
+                int nodeId = worker.allocation().nodeId();
+                evidence(job)
+                        .checkRecurrence(
+                                now,
+                                job,
+                                nodeId,
+                                Quarantine.maxDrained(state.nodesByName().size()),
+                                isAvoided(now, nodeId));
+                pause(now, job.spec().user(), evidence(job), nodeId, state, actions);
+                if (job.state().terminal()) {
+                    awaitVerdict(now, job, nodeId, state, actions);
+                }
             }
         }
         askForReview(now, job, actions);
+    }
+
+    private boolean isAvoided(long now, int nodeId) {
+        return avoided.values().stream()
+                .anyMatch(
+                        nodes -> nodes.get(nodeId) instanceof Avoidance one && now < one.untilAt());
     }
 
     /// Work must run elsewhere for a while before it proves anything, and meanwhile a broken node
@@ -208,12 +218,12 @@ public final class FailingNodeLoop implements Loop {
                                 nodeId,
                                 Quarantine.maxDrained(state.nodesByName().size()));
         if (job.array() instanceof Job array && failures > 0 && failures <= FAILURES_NEEDED) {
-            keepOff(now, nodeId, List.of(array.id()), now + VERDICT_MILLIS, actions);
+            WaitingJobs.propose(now, nodeId, List.of(array), now + VERDICT_MILLIS, actions);
         } else if (failures == FAILURES_NEEDED) {
-            keepOff(
+            WaitingJobs.propose(
                     now,
                     nodeId,
-                    waiting(
+                    WaitingJobs.of(
                             state,
                             job.spec().user(),
                             one -> one.spec().workload().equals(job.spec().workload())),
@@ -268,6 +278,7 @@ public final class FailingNodeLoop implements Loop {
         }
         long againAt = evidence.review(now, state);
         for (int nodeId : evidence.nodes()) {
+            pause(now, user, evidence, nodeId, state, actions);
             if (state.node(nodeId) instanceof Node node
                     && node.open()
                     && evidence.against(now, nodeId, 0).findAny().isPresent()) {
@@ -303,35 +314,46 @@ public final class FailingNodeLoop implements Loop {
                                 UserEvidence.KEPT_MILLIS);
         nodes.put(nodeId, new Avoidance(now, untilAt));
         actions.propose(new Command.AvoidNode(now, nodeId, List.of(), failures, untilAt));
-        keepOff(
+        WaitingJobs.keepOff(now, nodeId, WaitingJobs.of(state, user, _ -> true), untilAt, actions);
+    }
+
+    /// Failures of other values blame no node, but it may be broken. So the jobs that failed there
+    /// retry elsewhere, which gives evidence, and the rest of their batch tries it ever more rarely.
+    private void pause(
+            long now,
+            String user,
+            UserEvidence evidence,
+            int nodeId,
+            ClusterState state,
+            Actions actions) {
+        TreeMap<Integer, Avoidance> nodes = paused.computeIfAbsent(user, _ -> new TreeMap<>());
+        nodes.values().removeIf(one -> one.untilAt() < now - UserEvidence.KEPT_MILLIS);
+        Avoidance last = nodes.getOrDefault(nodeId, new Avoidance(0, 0));
+        List<Failure> own = evidence.suspicious(now, nodeId, last.untilAt());
+        boolean stillFails = last.since() > workedAt.getOrDefault(nodeId, 0L);
+        if (own.isEmpty()
+                || !stillFails
+                        && users.values().stream()
+                                        .mapToInt(one -> one.suspicious(now, nodeId, 0).size())
+                                        .sum()
+                                < FAILURES_NEEDED) {
+            return;
+        }
+        long lastMillis = stillFails ? last.untilAt() - last.since() : 0;
+        long untilAt =
+                now
+                        + Math.clamp(
+                                PAUSE_FACTOR * lastMillis,
+                                VERDICT_MILLIS,
+                                UserEvidence.KEPT_MILLIS);
+        nodes.put(nodeId, new Avoidance(now, untilAt));
+        WaitingJobs.keepOff(
                 now,
                 nodeId,
-                waiting(state, user, job -> failedOn(job, nodeId)),
-                now + FAILED_JOB_AVOID_MILLIS,
+                WaitingJobs.of(
+                        state, user, job -> own.stream().anyMatch(one -> one.isSameBatch(job))),
+                untilAt,
                 actions);
-        keepOff(now, nodeId, waiting(state, user, job -> !failedOn(job, nodeId)), untilAt, actions);
-    }
-
-    private static List<Long> waiting(ClusterState state, String user, Predicate<Job> which) {
-        var ids = new ArrayList<Long>();
-        state.jobs()
-                .forEach(job -> {
-                    if (counts(job)
-                            && job.spec().user().equals(user)
-                            && StartRefusals.isUnplaced(job)
-                            && which.test(job)) {
-                        ids.add(job.id());
-                    }
-                });
-        return ids;
-    }
-
-    private static void keepOff(
-            long now, int nodeId, List<Long> jobs, long untilAt, Actions actions) {
-        jobs.stream()
-                .gather(Gatherers.windowFixed(MAX_JOBS_IN_COMMAND))
-                .forEach(part ->
-                        actions.propose(new Command.AvoidNode(now, nodeId, part, 0, untilAt)));
     }
 
     private void drain(long now, Node node, ClusterState state, Actions actions) {
