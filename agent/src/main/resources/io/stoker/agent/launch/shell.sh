@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs a job's shell text in bash, where there is one, with the results that it has in sh.
 # usage: shell.sh -c|-ec TEXT NAME [ARGUMENT...]
-# shellcheck disable=SC2016,SC3028 # Bash expands these texts and has these variables.
+# shellcheck disable=SC1003,SC2016,SC3028 # Bash expands these texts and has these variables.
 _bash=/bin/bash _options=$1 _text=$2 _unset=''
 [ -x "$_bash" ] || _bash=$(command -v bash)
 case $_text in '#!/bin/sh'*) _bash= ;; esac

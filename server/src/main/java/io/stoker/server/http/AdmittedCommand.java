@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.spec.text.BashWarnings;
 import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.ClusterFeature;
@@ -38,6 +39,7 @@ public final class AdmittedCommand {
                     AdmittedCommand::notifyCommand,
                     AdmittedCommand::reservedNames,
                     AdmittedCommand::missingSecrets,
+                    AdmittedCommand::shellText,
                     AdmittedCommand::nodesDuringUpgrade,
                     AdmittedCommand::noRequeueDuringUpgrade,
                     AdmittedCommand::queues,
@@ -203,6 +205,11 @@ public final class AdmittedCommand {
                                         .formatted(job.user(), name));
                     }
                 });
+        return job;
+    }
+
+    private JobSpec shellText(JobSpec job) {
+        warnings.addAll(BashWarnings.of(job));
         return job;
     }
 
