@@ -341,8 +341,9 @@ final class AgentJournal implements AutoCloseable {
                 + ' '
                 + report
                 + ' '
-                // A sign marks a refusal, because older agents can still read that.
+                // A sign marks a refusal and a leading zero a memory kill: older agents read both.
                 + (exit.refused() ? "+" : "")
+                + (exit.memoryKill() ? "0" : "")
                 + exit.code()
                 + ' '
                 + exit.cause()
@@ -379,7 +380,8 @@ final class AgentJournal implements AutoCloseable {
                                 Integer.parseInt(words[5]),
                                 Cause.valueOf(words[6]),
                                 words[7],
-                                words[5].startsWith("+"));
+                                words[5].startsWith("+"),
+                                words[5].matches("\\+?0.+"));
                 long report = Long.parseLong(words[4]);
                 forget(key(words));
                 ends.put(key(words), exit);

@@ -124,6 +124,7 @@ final class Wire {
                                     .setRank(exited.key().rank())
                                     .setCode(exited.exit().code())
                                     .setRefused(exited.exit().refused())
+                                    .setMemoryKill(exited.exit().memoryKill())
                                     .setCause(exited.exit().cause().name())
                                     .setMessage(exited.exit().message())
                                     .setAgoMillis(

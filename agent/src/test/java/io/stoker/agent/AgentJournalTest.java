@@ -128,6 +128,20 @@ class AgentJournalTest {
     }
 
     @Test
+    void remembersAKillForMemoryAlsoAfterASuccess() throws IOException {
+        try (AgentJournal journal = open()) {
+            journal.exit(FIRST, WorkerExit.SUCCESS.withMemoryKill(true), 12);
+            journal.exit(SECOND, WorkerExit.SUCCESS, 13);
+        }
+
+        try (AgentJournal again = open()) {
+            assertThat(again.ends())
+                    .containsEntry(FIRST, WorkerExit.SUCCESS.withMemoryKill(true))
+                    .containsEntry(SECOND, WorkerExit.SUCCESS);
+        }
+    }
+
+    @Test
     void remembersThatAnEndWasARefusal() throws IOException {
         var exit = new WorkerExit(127, Cause.USER_ERROR, "no program", true);
         try (AgentJournal journal = open()) {

@@ -1,5 +1,8 @@
 package io.stoker.agent;
 
+import io.stoker.model.OutputRules;
+import io.stoker.model.LaunchRulesBuilder;
+import io.stoker.model.LaunchRules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -61,6 +64,45 @@ class AgentLimitsTest {
         assertThat(greedy.getMessage()).contains("48 MiB");
         assertThat(killed.getCause()).isEqualTo("USER_ERROR");
         assertThat(killed.getCode()).isEqualTo(137);
+    }
+
+    @Test
+    void aKillForMemoryIsNamedAlsoWhenTheShellEndsWithZero() throws Exception {
+        assumeTrue(agent.isolation().memory(), agent.isolation().note());
+        JobSpec piped = limited(0, 48, "tail /dev/zero | cat");
+        Path output = directory.resolve("slurm.out");
+        controller.start(1, 1, 0, piped);
+        controller.start(
+                2,
+                1,
+                0,
+                piped.withLaunch(
+                                LaunchRulesBuilder.builder(piped.launch())
+                                        .launcher(LaunchRules.Launcher.BATCH)
+                                        .build())
+                        .withOutput(new OutputRules(output.toString(), false)));
+
+        WorkerExited text = controller.awaitExited(1, 1, 0);
+        WorkerExited batch = controller.awaitExited(2, 1, 0);
+
+        assertThat(text.getCause()).isEqualTo("SUCCESS");
+        assertThat(text.getMemoryKill()).isTrue();
+        assertThat(controller.log(1, 1, 0)).contains("memory limit of 48 MiB");
+        assertThat(batch.getCause()).isEqualTo("OUT_OF_MEMORY");
+        assertThat(output).content().containsOnlyOnce("memory limit of 48 MiB");
+    }
+
+    @Test
+    void aWorkerThatSurvivedAKillEndsForTheCauseOfItsStop() {
+        assumeTrue(agent.isolation().memory(), agent.isolation().note());
+        controller.start(1, 1, 0, limited(0, 48, "tail /dev/zero; echo survived; sleep 1000"));
+        controller.awaitStarted(1, 1, 0);
+        TestWaits.await().until(() -> controller.log(1, 1, 0).contains("survived"));
+
+        controller.stop(1, 1, 0, Cause.TIMEOUT, 10_000);
+
+        assertThat(controller.awaitExited(1, 1, 0).getCause()).isEqualTo("TIMEOUT");
+        assertThat(controller.awaitExited(1, 1, 0).getMemoryKill()).isTrue();
     }
 
     @Test

@@ -160,6 +160,7 @@ public enum ClusterFeature {
     // Release 0.5.0
     AUTOMATIC_HOLDS(17),
     KUBERNETES_DRAINS(17),
+    MEMORY_KILLS(17),
     LOWERED_SIZE_RETRIES(17),
     RESERVED_NAMES(17),
     QUEUE_NO_INHERIT(17, "queues with noInherit"),

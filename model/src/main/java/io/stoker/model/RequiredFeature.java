@@ -70,6 +70,8 @@ public final class RequiredFeature {
             case RecoveryCommand.ReplaceHungWorkers _ -> ClusterFeature.HUNG_WORKER_REPLACEMENTS;
             case NodeTestCommand.RequestNodeTest _, NodeTestCommand.ReportNodeTest _ ->
                     ClusterFeature.NODE_TESTS;
+            case Command.ReportWorkerExited c when c.exit().memoryKill() ->
+                    ClusterFeature.MEMORY_KILLS;
             case Command.ReportWorkerExited c when c.exit().refused() ->
                     ClusterFeature.REFUSED_STARTS;
             case Command.ReportWorkerExited c when c.agoMillis() != 0 ->

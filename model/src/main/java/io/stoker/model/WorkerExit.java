@@ -10,8 +10,11 @@ import io.stoker.model.digest.DigestText;
 /// @param message one line for people, may be empty
 /// @param refused whether the node could not start the program for a reason that another node may
 ///   not have, such as a missing directory. Code and cause apply if no other node can start it
+/// @param memoryKill whether the kernel killed one of its processes for its memory. The worker may
+///   have gone on, and ended for another cause
 @RecordBuilder
-public record WorkerExit(int code, Cause cause, String message, boolean refused) {
+public record WorkerExit(
+        int code, Cause cause, String message, boolean refused, boolean memoryKill) {
 
     /// Exit code 0.
     public static final WorkerExit SUCCESS = new WorkerExit(0, Cause.SUCCESS, "");
@@ -19,6 +22,11 @@ public record WorkerExit(int code, Cause cause, String message, boolean refused)
     /// With the cause [Cause#NODE]: the node has no account for the job's user. `EX_NOUSER` of
     /// `sysexits.h`.
     public static final int NO_ACCOUNT = 67;
+
+    /// The constructor of release 0.4.0.
+    public WorkerExit(int code, Cause cause, String message, boolean refused) {
+        this(code, cause, message, refused, false);
+    }
 
     /// An exit that is no refusal.
     public WorkerExit(int code, Cause cause, String message) {
@@ -33,6 +41,11 @@ public record WorkerExit(int code, Cause cause, String message, boolean refused)
     /// {@return this exit, marked as a refusal or not}
     public WorkerExit withRefused(boolean value) {
         return WorkerExitBuilder.builder(this).refused(value).build();
+    }
+
+    /// {@return this exit, with or without a process that was killed for its memory}
+    public WorkerExit withMemoryKill(boolean value) {
+        return WorkerExitBuilder.builder(this).memoryKill(value).build();
     }
 
     @Override

@@ -45,6 +45,7 @@ final class RecordCodec {
                 .setCause(encode(exit.cause()))
                 .setMessage(exit.message())
                 .setRefused(exit.refused())
+                .setMemoryKill(exit.memoryKill())
                 .build();
     }
 
@@ -53,7 +54,8 @@ final class RecordCodec {
                 record.getCode(),
                 decode(record.getCause()),
                 record.getMessage(),
-                record.getRefused());
+                record.getRefused(),
+                record.getMemoryKill());
     }
 
     static FaultReportRecord encode(FaultReport report) {

@@ -120,6 +120,7 @@ final class ReplacementCodec {
                 .setRank(one.rank())
                 .setCode(one.exit().code())
                 .setRefused(one.exit().refused())
+                .setMemoryKill(one.exit().memoryKill())
                 .setCause(RecordCodec.encode(one.exit().cause()))
                 .setReason(one.reason())
                 .setMoveCause(
@@ -140,7 +141,8 @@ final class ReplacementCodec {
                             one.getCode(),
                             RecordCodec.decode(one.getCause()),
                             one.getReason(),
-                            one.getRefused());
+                            one.getRefused(),
+                            one.getMemoryKill());
             (one.getClosedAt() == 0 ? open : closed)
                     .add(
                             new Replacement(

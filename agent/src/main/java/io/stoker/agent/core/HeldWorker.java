@@ -129,7 +129,11 @@ final class HeldWorker {
                 .filter(cause -> exit.cause() != Cause.OUT_OF_MEMORY)
                 .map(cause ->
                         new WorkerExit(
-                                exit.code(), cause, stopMessage.orElse(exit.message()), false))
+                                exit.code(),
+                                cause,
+                                stopMessage.orElse(exit.message()),
+                                false,
+                                exit.memoryKill()))
                 .orElse(exit);
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.Program;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Ends {
     private static final Logger LOG = LoggerFactory.getLogger(Ends.class);
     private static final int LAST_SIGNAL = 64;
+    private static final int KILLED = 128 + Signals.KILL;
 
     /// How Python, the shells and coreutils say that a file with a relative name is missing.
     private static final Pattern MISSING_FILE =
@@ -43,7 +45,19 @@ final class Ends {
             Optional<Integer> status,
             Consumer<Path> slow) {
         try {
-            WorkerExit exit = read(directory, spec, cell, status, slow);
+            Optional<Integer> code = directory.programCode().or(() -> status);
+            boolean memoryKill =
+                    cell.oomKilled()
+                            || code.equals(Optional.of(KILLED))
+                                    && directory.stopped().isEmpty()
+                                    && Files.isDirectory(directory.container())
+                                    && cell.filledMemory();
+            WorkerExit exit =
+                    read(directory, spec, cell, code, memoryKill, slow).withMemoryKill(memoryKill);
+            if (memoryKill) {
+                MemoryKillNote.write(
+                        directory, memoryKill("a process of this job", limitMib(directory, spec)));
+            }
             boolean signalled = exit.code() > 128 && exit.code() <= 128 + LAST_SIGNAL;
             return exit.withRefused(
                     exit.cause() == Cause.USER_ERROR
@@ -63,69 +77,71 @@ final class Ends {
             WorkerDirectory directory,
             WorkerDirectory.Spec spec,
             Cell cell,
-            Optional<Integer> status,
+            Optional<Integer> programCode,
+            boolean memoryKill,
             Consumer<Path> slow) {
         Optional<String> filledDisk = DiskNote.of(directory).why();
         if (filledDisk.isPresent()) {
-            return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, filledDisk.get());
+            return new WorkerExit(KILLED, Cause.USER_ERROR, filledDisk.get());
         }
         if (new PartialInput(directory).cutOff()) {
-            return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, PartialInput.CUT_OFF);
+            return new WorkerExit(KILLED, Cause.USER_ERROR, PartialInput.CUT_OFF);
         }
-        Optional<Integer> code = directory.programCode().or(() -> status);
+        Optional<Integer> code = programCode;
+        boolean batch = Files.isDirectory(directory.asks());
         // A batch script's code is its own, as under Slurm.
-        if (code.equals(Optional.of(1)) && !Files.isDirectory(directory.asks())) {
+        if (code.equals(Optional.of(1)) && !batch) {
             code = Optional.of(TorchrunExit.in(MemoryWords.tail(directory.log())).orElse(1));
         }
-        if (code.isPresent()) {
-            boolean killedInContainer =
-                    code.get() == 128 + Signals.KILL
-                            && Files.isDirectory(directory.container())
-                            && cell.filledMemory();
-            if (code.get() == 0) {
-                WorkerExit kept = OutputPromise.check(directory, slow);
-                if (kept.code() != 0) {
-                    directory.explain(kept.message());
-                }
-                return kept;
-            }
-            WorkerExit exit =
-                    explain(
-                            code.get(),
-                            killedInContainer || cell.oomKilled(),
-                            limitMib(directory, spec));
-            if (SetupCache.unfinished(directory)) {
-                return WorkerExitBuilder.builder(exit).message("setup: " + exit.message()).build();
-            }
-            if (exit.cause() == Cause.USER_ERROR && cell.forksRefused()) {
-                return WorkerExitBuilder.builder(exit)
-                        .message(
-                                exit.message()
-                                        + "; the kernel refused it more processes and threads, see nodeProcesses")
-                        .build();
-            }
-            return exit.cause() == Cause.USER_ERROR
-                    ? MemoryWords.in(directory.log())
-                            .map(error ->
-                                    new WorkerExit(
-                                            exit.code(),
-                                            Cause.OUT_OF_MEMORY,
-                                            "it got no more memory: %s (exit code %d)"
-                                                    .formatted(error, exit.code())))
-                            .orElseGet(() -> withHint(exit, directory, spec))
-                    : exit;
+        // A worker that obeys a stop has survived the kill.
+        boolean fatalKill =
+                memoryKill && (directory.stopped().isEmpty() || code.orElse(KILLED) == KILLED);
+        // Slurm gives a script the state OUT_OF_MEMORY whatever its code.
+        if (fatalKill && (code.isEmpty() || batch && code.get() == 0)) {
+            code = Optional.of(KILLED);
         }
-        if (cell.oomKilled()) {
-            return explain(128 + Signals.KILL, true, limitMib(directory, spec));
+        return code.map(one ->
+                        one == 0
+                                ? succeeded(directory, slow)
+                                : failed(
+                                        explain(one, fatalKill, limitMib(directory, spec)),
+                                        directory,
+                                        spec,
+                                        cell))
+                .or(() -> directory.stopped().map(cause -> new WorkerExit(KILLED, cause, "killed")))
+                .orElse(new WorkerExit(KILLED, Cause.NODE, "killed with the agent or machine"));
+    }
+
+    private static WorkerExit succeeded(WorkerDirectory directory, Consumer<Path> slow) {
+        WorkerExit kept = OutputPromise.check(directory, slow);
+        if (kept.code() != 0) {
+            directory.explain(kept.message());
         }
-        return directory
-                .stopped()
-                .map(cause -> new WorkerExit(128 + Signals.KILL, cause, "killed"))
-                .orElse(
-                        new WorkerExit(
-                                128 + Signals.KILL,
-                                Cause.NODE,
-                                "killed with the agent or machine"));
+        return kept;
+    }
+
+    private static WorkerExit failed(
+            WorkerExit exit, WorkerDirectory directory, WorkerDirectory.Spec spec, Cell cell) {
+        if (SetupCache.unfinished(directory)) {
+            return WorkerExitBuilder.builder(exit).message("setup: " + exit.message()).build();
+        }
+        if (exit.cause() == Cause.USER_ERROR && cell.forksRefused()) {
+            return WorkerExitBuilder.builder(exit)
+                    .message(
+                            exit.message()
+                                    + "; the kernel refused it more processes and threads, see nodeProcesses")
+                    .build();
+        }
+        return exit.cause() == Cause.USER_ERROR
+                ? MemoryWords.in(directory.log())
+                        .map(error ->
+                                new WorkerExit(
+                                        exit.code(),
+                                        Cause.OUT_OF_MEMORY,
+                                        "it got no more memory: %s (exit code %d)"
+                                                .formatted(error, exit.code())))
+                        .orElseGet(() -> withHint(exit, directory, spec))
+                : exit;
     }
 
     private static WorkerExit withHint(
@@ -146,18 +162,8 @@ final class Ends {
         if (code == 0) {
             return WorkerExit.SUCCESS;
         }
-        if (oomKilled && memoryMib == 0) {
-            return new WorkerExit(
-                    code,
-                    Cause.OUT_OF_MEMORY,
-                    "the kernel killed it when its node ran out of memory; set `memory` to reserve what it needs");
-        }
         if (oomKilled) {
-            return new WorkerExit(
-                    code,
-                    Cause.OUT_OF_MEMORY,
-                    "the kernel killed it for using more than its memory limit of %d MiB; ask for more memory"
-                            .formatted(memoryMib));
+            return new WorkerExit(code, Cause.OUT_OF_MEMORY, memoryKill("it", memoryMib));
         }
         int signal = code - 128;
         if (signal >= 1 && signal <= LAST_SIGNAL) {
@@ -173,6 +179,14 @@ final class Ends {
                     default -> "";
                 };
         return new WorkerExit(code, Cause.USER_ERROR, "exit code " + code + hint);
+    }
+
+    private static String memoryKill(String victim, long memoryMib) {
+        return memoryMib == 0
+                ? "the kernel killed %s when its node ran out of memory; set `memory` to reserve what it needs"
+                        .formatted(victim)
+                : "the kernel killed %s for using more than its memory limit of %d MiB; ask for more memory"
+                        .formatted(victim, memoryMib);
     }
 
     private static long limitMib(WorkerDirectory directory, WorkerDirectory.Spec spec) {

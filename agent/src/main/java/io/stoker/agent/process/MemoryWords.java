@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Finds out whether a program that failed had said that it got no more memory: the kernel does not
@@ -24,6 +23,15 @@ final class MemoryWords {
                             + "|torch\\.(?:cuda\\.)?OutOfMemoryError"
                             + "|RuntimeError: CUDA out of memory"
                             + "|java\\.lang\\.OutOfMemoryError)\\b");
+
+    /// Errors that a lack of memory does not cause in a launcher or another rank.
+    private static final Pattern OTHER_ERROR =
+            Pattern.compile(
+                    "(?m)^(?:\\[\\w+\\]:? ?)?(?:Assertion|Attribute|FileNotFound|Import|Index|Key|ModuleNotFound|Name|Permission|Type|Value|ZeroDivision)Error\\b");
+
+    /// Python prints this between an error and one that its handler raised.
+    private static final Pattern CHAINED =
+            Pattern.compile("the above exception|The above exception");
 
     private MemoryWords() {}
 
@@ -46,8 +54,15 @@ final class MemoryWords {
         }
     }
 
+    /// A program that has printed the error and gone on may fail for another reason later.
     static Optional<String> in(String text) {
-        Matcher matcher = WORDS.matcher(text);
-        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+        return WORDS.matcher(text)
+                .results()
+                .reduce((_, later) -> later)
+                .filter(last -> {
+                    String after = text.substring(last.end());
+                    return !OTHER_ERROR.matcher(after).find() || CHAINED.matcher(after).find();
+                })
+                .map(last -> last.group(1));
     }
 }

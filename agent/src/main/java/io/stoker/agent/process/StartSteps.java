@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.container.RootlessContainer;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
@@ -41,6 +42,9 @@ final class StartSteps {
         }
         for (Path file : outputs) {
             probe(start, directory, "its output file", file);
+        }
+        if (!outputs.isEmpty()) {
+            MemoryKillNote.copyTo(directory, outputs.getLast());
         }
         List<Path> sources = RootlessContainer.sources(directory.path());
         for (Path source : sources) {

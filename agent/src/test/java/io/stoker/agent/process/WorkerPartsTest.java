@@ -119,6 +119,11 @@ class WorkerPartsTest {
         assertThat(MemoryWords.in("[rank3]: torch.OutOfMemoryError: CUDA out of memory.\nbye"))
                 .contains("torch.OutOfMemoryError");
         assertThat(MemoryWords.in("except MemoryError: pass\nValueError: x\n")).isEmpty();
+        assertThat(MemoryWords.in("MemoryError\nhalving the batch\nKeyError: 'lr'\n")).isEmpty();
+        assertThat(
+                        MemoryWords.in(
+                                "MemoryError\nDuring handling of the above exception\nTypeError: x"))
+                .isPresent();
         assertThat(Ends.explain(127, false, 5).message()).contains("not found");
         assertThat(Ends.explain(255, false, 0).message()).isEqualTo("exit code 255");
     }

@@ -40,5 +40,15 @@ public record Efficiency(
             @Nullable Double usedRatio) {}
 
     public record MemoryUse(
-            @Nullable Long peakBytes, @Nullable Long heldBytes, @Nullable Double usedRatio) {}
+            @Nullable Long peakBytes,
+            @Nullable Long heldBytes,
+            @Nullable Double usedRatio,
+            @Doc("names a process that the kernel killed for its memory") @Nullable String kill) {
+
+        /// The constructor of release 0.4.0.
+        public MemoryUse(
+                @Nullable Long peakBytes, @Nullable Long heldBytes, @Nullable Double usedRatio) {
+            this(peakBytes, heldBytes, usedRatio, null);
+        }
+    }
 }

@@ -121,7 +121,7 @@ final class AttemptDecisions {
             stoppedByNode(state, at, worker, reported, events);
             return;
         }
-        WorkerExit exit = OwnWish.read(job, reported);
+        WorkerExit exit = OwnWish.read(state, job, reported);
         if (exit.cause() != Cause.SUCCESS || WorkerLoss.endsOnlyMove(worker)) {
             Optional<WorkerExit> end = WorkerLoss.decide(state, List.of(worker), exit, events);
             if (end.isEmpty()) {

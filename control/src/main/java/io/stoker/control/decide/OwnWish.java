@@ -1,5 +1,7 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.ClusterFeature;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.Job;
@@ -15,12 +17,18 @@ final class OwnWish {
     /// An attempt that asks for another one sooner than this, with nothing saved, got nowhere.
     private static final long QUICK_MILLIS = 60_000;
 
+    private static final int FIRST_SIGNAL_CODE = 129;
+
     private OwnWish() {}
 
     /// {@return the end of a worker as its job's exit codes explain it}
-    static WorkerExit read(Job job, WorkerExit exit) {
-
-        if (exit.cause() != Cause.USER_ERROR
+    static WorkerExit read(ClusterState state, Job job, WorkerExit exit) {
+        // A program may survive a lack of memory, and then ask for another attempt.
+        boolean survived =
+                exit.cause() == Cause.OUT_OF_MEMORY
+                        && exit.code() < FIRST_SIGNAL_CODE
+                        && state.has(ClusterFeature.MEMORY_KILLS);
+        if (exit.cause() != Cause.USER_ERROR && !survived
                 || exit.refused()
                 || job.spec().failures().names(exit.code())) {
             return exit;
@@ -32,14 +40,15 @@ final class OwnWish {
         if (codes.hold().contains(exit.code())) {
             return wish(exit, Cause.REQUEUED, "it is to be run again once it is released");
         }
-        return codes.fail().contains(exit.code())
+        return codes.fail().contains(exit.code()) && !survived
                 ? wish(exit, Cause.USER_ERROR, "it is not to be run again")
                 : exit;
     }
 
     private static WorkerExit wish(WorkerExit exit, Cause cause, String meaning) {
         return new WorkerExit(
-                exit.code(), cause, "exit code %d: %s".formatted(exit.code(), meaning));
+                        exit.code(), cause, "exit code %d: %s".formatted(exit.code(), meaning))
+                .withMemoryKill(exit.memoryKill());
     }
 
     /// {@return whether running it again would be of no use}

@@ -306,9 +306,10 @@ public final class AgentProtocol {
 
     /// {@return the exit to journal for one that an agent reports}
     public static WorkerExit exit(WorkerExit reported, int featureLevel) {
-        return ClusterFeature.REFUSED_STARTS.isOn(featureLevel)
-                ? reported
-                : reported.withRefused(false);
+        return reported.withRefused(
+                        reported.refused() && ClusterFeature.REFUSED_STARTS.isOn(featureLevel))
+                .withMemoryKill(
+                        reported.memoryKill() && ClusterFeature.MEMORY_KILLS.isOn(featureLevel));
     }
 
     /// {@return the age to journal for an exit that its agent reports with this age}

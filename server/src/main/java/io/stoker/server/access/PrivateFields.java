@@ -213,7 +213,11 @@ final class PrivateFields {
 
     static WorkerExit hidden(WorkerExit exit) {
         return new WorkerExit(
-                exit.code(), exit.cause(), PublicReasons.ofExit(exit), exit.refused());
+                exit.code(),
+                exit.cause(),
+                PublicReasons.ofExit(exit),
+                exit.refused(),
+                exit.memoryKill());
     }
 
     static ScheduleSpec hidden(ScheduleSpec spec) {

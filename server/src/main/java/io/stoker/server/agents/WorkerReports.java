@@ -91,7 +91,8 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                         m.getCode(),
                         WordsCodec.cause(m.getCause()),
                         NodeLimits.brief(m.getMessage()),
-                        m.getRefused());
+                        m.getRefused(),
+                        m.getMemoryKill());
         WorkerExit exit = AgentProtocol.exit(reported, shell.views().featureLevel());
         long ago = AgentProtocol.exitAgoMillis(m.getAgoMillis(), shell.views().featureLevel());
         protocol.report(

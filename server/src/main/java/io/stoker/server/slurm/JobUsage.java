@@ -1,5 +1,6 @@
 package io.stoker.server.slurm;
 
+import io.stoker.server.view.MemoryKills;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -66,6 +67,7 @@ record JobUsage(Views views, long now, Question question) {
                 "State: "
                         + SlurmWords.ending(job)
                         + (job.state().terminal() ? " (exit code " + job.exitCode() + ")" : ""));
+        MemoryKills.of(job).ifPresent(kill -> lines.add("Warning: " + kill));
         int cores = SlurmWords.cores(job);
         lines.addAll(
                 cores == 1

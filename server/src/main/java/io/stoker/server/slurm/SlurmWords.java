@@ -1,5 +1,6 @@
 package io.stoker.server.slurm;
 
+import io.stoker.server.view.MemoryKills;
 import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
@@ -125,7 +126,7 @@ final class SlurmWords {
 
     /// {@return what `sbatch` had to say of it}
     static String notes(JobImage job) {
-        return job.spec().environment().getOrDefault(Sbatch.NOTES, "");
+        return MemoryKills.after(job.spec().environment().getOrDefault(Sbatch.NOTES, ""), job);
     }
 
     /// {@return the limit of its run time, as Slurm writes it}
@@ -170,7 +171,9 @@ final class SlurmWords {
                         case "QueuePaused" -> "PartitionDown";
                         case String code -> code;
                     };
-            case FAILED, REJECTED -> "NonZeroExitCode";
+            case FAILED, REJECTED ->
+                    ending(job).equals("OUT_OF_MEMORY") ? "OutOfMemory" : "NonZeroExitCode";
+            case COMPLETED -> MemoryKills.of(job).isPresent() ? "OutOfMemory" : "None";
             case TIMED_OUT -> "TimeLimit";
             default -> "None";
         };

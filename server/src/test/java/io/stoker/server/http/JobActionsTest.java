@@ -1,5 +1,7 @@
 package io.stoker.server.http;
 
+import io.stoker.model.WorkerExit;
+import io.stoker.model.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -446,6 +448,40 @@ class JobActionsTest {
         assertThat(after.at("/cpu/usedSeconds").asDouble()).isEqualTo(0.5);
         assertThat(after.at("/gpu/busyRatio").isNull()).isTrue();
         assertThat(after.at("/time/lostSeconds").asDouble()).isZero();
+    }
+
+    @Test
+    void namesAKillForMemoryInAJobThatCompleted() {
+        long id = server.submit("{\"run\":\"x\",\"gpus\":1}");
+        server.untilState(id, "RUNNING");
+        var controller = server.cluster.controller();
+        long epoch = controller.views().job(id).orElseThrow().attempts().getLast().epoch();
+
+        new Asking(controller)
+                .ask(at ->
+                        new Command.ReportWorkerExited(
+                                at, id, epoch, 0, WorkerExit.SUCCESS.withMemoryKill(true)));
+        server.untilState(id, "COMPLETED");
+
+        String kill = "out of memory: the kernel killed a process of rank 0 in attempt 1";
+        assertThat(server.get("/api/v1/jobs/" + id).json().at("/status/message").asText())
+                .isEqualTo(kill);
+        assertThat(
+                        server.get("/api/v1/jobs/" + id + "/efficiency")
+                                .json()
+                                .at("/memory/kill")
+                                .asText())
+                .isEqualTo(kill);
+    }
+
+    @Test
+    void aSubmissionWarnsOfBracesThatBashExpands() {
+        assertThat(
+                        server.post("/api/v1/jobs", "{\"run\":\"train +opt={lr:1,wd:2}\"}")
+                                .json()
+                                .at("/warnings/0")
+                                .asText())
+                .contains("+opt={lr:1,wd:2}");
     }
 
     private static List<String> texts(JsonNode lines) {

@@ -56,6 +56,9 @@ public final class EffVerb extends NamedVerb {
         line(session, "GPU", gpu(use.gpu()));
         line(session, "CPU", cpu(use.cpu()));
         line(session, "memory", memory(use.memory()));
+        if (use.memory().kill() instanceof String kill) {
+            line(session, "", kill);
+        }
         line(session, "time", time(use.time()));
         if (use.recommendation() != null) {
             line(session, "request", recommended(use.recommendation()));

@@ -1,5 +1,6 @@
 package io.stoker.server.api.job;
 
+import io.stoker.server.view.MemoryKills;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.Efficiency;
@@ -47,7 +48,7 @@ final class EfficiencyShape {
                 time(job, now),
                 sums.gpu(job),
                 sums.cpu(),
-                sums.memory(),
+                sums.memory(job),
                 RightSizing.shown(views, Subject.of(Subject.JOB, job.id()), job.spec()));
     }
 
@@ -122,13 +123,14 @@ final class EfficiencyShape {
                 coreMillisHeld > 0 ? coreMillisUsed / coreMillisHeld : null);
     }
 
-    private Efficiency.MemoryUse memory() {
+    private Efficiency.MemoryUse memory(JobImage job) {
         return new Efficiency.MemoryUse(
                 memoryPeakBytes > 0 ? memoryPeakBytes : null,
                 memoryHeldBytes > 0 ? memoryHeldBytes : null,
                 memoryHeldBytes > 0 && memoryPeakBytes > 0
                         ? (double) memoryPeakBytes / memoryHeldBytes
-                        : null);
+                        : null,
+                MemoryKills.of(job).orElse(null));
     }
 
     static ResourceUse.Sample sample(UseCurve.Point point) {

@@ -1,5 +1,6 @@
 package io.stoker.server.api.job;
 
+import io.stoker.server.view.MemoryKills;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.DeadlineStatus;
@@ -121,7 +122,7 @@ public final class JobShape {
                 onVirtualGpu(job),
                 job.cause().map(Cause::name).orElse(null),
                 exitCode(job),
-                job.message(),
+                MemoryKills.after(job.message(), job),
                 job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
                 gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
                 costs.job(job),
