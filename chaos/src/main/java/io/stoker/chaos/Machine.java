@@ -167,12 +167,14 @@ final class Machine {
                 order.spec().time().expectedMillis() > 0
                         ? order.spec().time().expectedMillis()
                         : 20 + (long) draws.exponential(mean);
-        WorkerExit exit =
+        WorkerExit drawn =
                 draws.happens(0.9)
                         ? WorkerExit.SUCCESS
                         : draws.happens(0.3)
                                 ? new WorkerExit(137, Cause.OUT_OF_MEMORY, "out of memory")
+                                        .withMemoryKill(true)
                                 : WorkerExit.ofCode(1 + draws.below(3));
+        WorkerExit exit = StallTrial.hasBadValue(order.spec()) ? WorkerExit.ofCode(1) : drawn;
         // A gang replaces workers only until one has finished.
         if (exit.cause() == Cause.SUCCESS && !order.gang().membership().peers().isEmpty()) {
             runMillis += REPLACING_RUN_MILLIS;

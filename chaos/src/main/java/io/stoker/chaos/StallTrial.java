@@ -1,5 +1,7 @@
 package io.stoker.chaos;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.stoker.chaos.Happening.Kind;
 import io.stoker.chaos.world.Timeline;
 import io.stoker.model.AttemptImage;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
 
 /// Every twentieth trial, under the policy of a new cluster: long jobs and replicas go through
 /// stalls of a minute that must restart no program. Then one node stays silent until its job moves,
-/// and one refuses every start.
+/// one meets the bad values of two sweeps, and one refuses every start.
 final class StallTrial {
     static final long LOST_AFTER_MILLIS = 120_000;
 
@@ -39,6 +41,8 @@ final class StallTrial {
     private static final long EXPIRY_MILLIS = 25_000;
     private static final long DAY_MILLIS = 86_400_000;
     private static final int SHORT_JOBS = 24;
+    private static final int BAD_VALUES = 6;
+    private static final String VALUE = "VALUE";
     private static final List<Kind> STALLS =
             List.of(
                     Kind.AGENT_FROZEN,
@@ -70,7 +74,7 @@ final class StallTrial {
     }
 
     /// Each node has one long job and one replica, and later a long job that does not wait for it.
-    /// Two users submit the short jobs that follow.
+    /// Two users submit the jobs that follow: sweeps whose good values leave one node free, and short jobs.
     static JobSpec job(long seed, int number) {
         int round = number / nodes(seed);
         JobSpec job =
@@ -78,7 +82,16 @@ final class StallTrial {
                         .withWorker(WorkerRequest.gpus(3))
                         .withUser("user" + number % 2)
                         .withRetries(RetryRules.NONE);
+        int value = number - 3 * nodes(seed) + 2;
+        if (round >= 2 && value <= BAD_VALUES) {
+            return job.withEnvironment(new TreeMap<>(Map.of(VALUE, Integer.toString(value))))
+                    .withTime(new TimeRules(0, 0, 0, value > 0 ? 1_000 : CALM_MILLIS));
+        }
         return round == 1 ? LostAfter.with(job, 0) : job;
+    }
+
+    static boolean hasBadValue(JobSpec job) {
+        return Integer.parseInt(job.environment().getOrDefault(VALUE, "0")) > 0;
     }
 
     static ServiceSpec service(int replicas) {
@@ -122,6 +135,10 @@ final class StallTrial {
             steps.add(new Happening(at, Kind.CANCEL, job, 0, 0));
         }
         at = expireLeases(steps, at + CALM_MILLIS, controllers, nodes) + CALM_MILLIS;
+        for (int job = 0; job < nodes - 1 + BAD_VALUES; job++) {
+            steps.add(submit(at + job * 500L));
+        }
+        at += STALL_MILLIS + CALM_MILLIS;
         steps.add(new Happening(at, Kind.MOUNT_MISSING, draws.below(nodes), 0, STALL_MILLIS));
         steps.addAll(Collections.nCopies(SHORT_JOBS, submit(at)));
         at += STALL_MILLIS + CALM_MILLIS;
@@ -165,6 +182,10 @@ final class StallTrial {
     /// Schedules the checks of a step that begins now.
     void watch(Happening step) {
         if (step.kind() == Kind.MOUNT_MISSING) {
+            require(
+                    state.get().nodes().stream()
+                            .noneMatch(one -> one.drainSource().equals(DrainSource.FAILING_JOBS)),
+                    "bad values have drained a sound node");
             time.after(step.millis(), () -> requireDrainedWithoutFailures(step.who()));
         } else if (step.millis() == LONG_SILENCE_MILLIS) {
             time.after(

@@ -1,5 +1,7 @@
 package io.stoker.control;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
@@ -214,6 +216,41 @@ class FailureRulesLifeTest {
     @Test
     void aBrokenGpuThatStaysInServiceDoesNotSpinAJob() {
         assertThat(attemptsInAMinuteOnABrokenGpu(FailureRules.USUAL)).isBetween(5, 8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.RELEASE_0_3, FeatureLevel.NEWEST})
+    void aJobUnderWhichThreeGpusFailAtOnceIsHeldUntilItsOwnerReleasesIt(int level) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, level));
+        long id = running(FailureRules.USUAL, 0);
+        for (int fault = 0; fault < 3; fault++) {
+            t.startAll(id);
+            long gpus = t.job(id).attempts().getLast().workers().getFirst().allocation().gpuMask();
+            t.ask(new Command.ReportFault(t.now, node, broken(Long.numberOfTrailingZeros(gpus))));
+            t.exit(id, 0, new WorkerExit(143, Cause.GPU, ""));
+            t.pass(60_000);
+        }
+
+        assertThat(t.job(id).heldBy())
+                .isEqualTo(level == FeatureLevel.NEWEST ? "rule for repeated GPU faults" : "");
+        t.ask(new Command.ReleaseJob(t.now, id, t.job(id).spec().user()));
+        assertThat(t.stateOf(id)).isEqualTo(JobState.SCHEDULED);
+    }
+
+    @Test
+    void aRequestedRequeueHoldsAfterAKillThatTheProgramSurvived() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        long id =
+                t.submit(
+                        JobSpec.named("job")
+                                .withRetries(
+                                        RetryRules.NONE.withExitCodes(
+                                                new ExitCodes(List.of(75), List.of(), List.of()))));
+        t.startAll(id);
+
+        t.exit(id, 0, new WorkerExit(75, Cause.OUT_OF_MEMORY, "").withMemoryKill(true));
+
+        assertThat(t.job(id).attempts().getFirst().cause()).contains(Cause.REQUEUED);
     }
 
     @Test

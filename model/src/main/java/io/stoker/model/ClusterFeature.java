@@ -159,6 +159,7 @@ public enum ClusterFeature {
 
     // Release 0.5.0
     AUTOMATIC_HOLDS(17),
+    GPU_FAULT_HOLDS(17),
     KUBERNETES_DRAINS(17),
     MEMORY_KILLS(17),
     LOWERED_SIZE_RETRIES(17),

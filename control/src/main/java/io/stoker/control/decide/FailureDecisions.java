@@ -1,5 +1,7 @@
 package io.stoker.control.decide;
 
+import io.stoker.model.JobKind;
+import io.stoker.model.Realm;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.node.StartRefusals;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decisions about jobs whose attempt failed: another try, a hold, or the end.
 final class FailureDecisions {
+    private static final int GPU_FAULTS_BEFORE_HOLD = 3;
 
     private FailureDecisions() {}
 
@@ -303,6 +306,42 @@ final class FailureDecisions {
             return job.spec().retries().maxBackoffMillis();
         }
         return quick < 2 ? 0 : job.spec().retries().backoffMillis(quick - 1);
+    }
+
+    /// A program can cause a fatal Xid, such as 109, and would take one GPU after another out of
+    /// service. A job's own rule for GPU faults decides instead.
+    ///
+    /// @param events ends with what follows from a GPU fault of the live attempt
+    static void holdIfItBreaksGpus(ClusterState state, long at, Job job, List<Event> events) {
+        FailureRules rules = job.spec().failures();
+        if (!state.has(ClusterFeature.GPU_FAULT_HOLDS)
+                || job.spec().realm() != Realm.REAL
+                || job.spec().kind() == JobKind.SERVICE
+                || job.spec().workload().standsForPods()
+                || !(events.getLast() instanceof Event.JobRequeued)
+                || rules.ruleFor(new WorkerExit(0, Cause.GPU, "")).isPresent()) {
+            return;
+        }
+        long places =
+                job.attempts().reversed().stream()
+                        .takeWhile(one ->
+                                (one.live() || one.cause() == Cause.GPU)
+                                        && one.startedAt() != 0
+                                        && ranMillis(one, at) < rules.settledMillis()
+                                        && savedMillis(job, one, at) == 0)
+                        .map(one ->
+                                one.workers().stream()
+                                        .map(Worker::allocation)
+                                        .map(held -> held.nodeId() + "/" + held.gpuMask())
+                                        .sorted()
+                                        .toList())
+                        .distinct()
+                        .count();
+        if (places >= GPU_FAULTS_BEFORE_HOLD) {
+            events.add(
+                    new Event.JobHeld(
+                            job.id(), AutomaticHold.FAILURE_RULE + "repeated GPU faults"));
+        }
     }
 
     private static boolean failedByItsPlace(@Nullable Cause cause) {

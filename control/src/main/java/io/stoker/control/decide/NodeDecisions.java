@@ -491,7 +491,7 @@ final class NodeDecisions {
             events.add(new Event.FaultOpened(state.nextFaultId(), node.id(), report, quarantined));
         }
         if (deadGpu) {
-            stopWorkersOn(state, c.at(), node, 1L << report.gpu(), report.message(), events);
+            stopWorkersOn(state, c.at(), node, report, events);
         }
         return Decision.done(events, repeated.map(FaultImage::id).orElse(state.nextFaultId()));
     }
@@ -510,12 +510,8 @@ final class NodeDecisions {
 
     // The workers still live: their attempt ends now, what they hold is free when they are gone.
     private static void stopWorkersOn(
-            ClusterState state,
-            long at,
-            Node node,
-            long gpuMask,
-            String message,
-            List<Event> events) {
+            ClusterState state, long at, Node node, FaultReport report, List<Event> events) {
+        long gpuMask = 1L << report.gpu();
         var seen = new LinkedHashSet<Long>();
         List<Worker> struck =
                 node.holders().stream()
@@ -531,7 +527,9 @@ final class NodeDecisions {
             if (worker.spare()) {
                 SpareDecisions.strike(worker, struck, events);
             } else if (seen.add(worker.job().id())) {
-                String text = "a GPU of node %s failed: %s".formatted(node.spec().name(), message);
+                String text =
+                        "a GPU of node %s failed: %s"
+                                .formatted(node.spec().name(), report.message());
                 List<Worker> own =
                         struck.stream().filter(one -> one.attempt() == worker.attempt()).toList();
                 Optional<WorkerExit> end =
@@ -549,6 +547,9 @@ final class NodeDecisions {
                                 worker.job(), worker.attempt(), Cause.GPU, exit.message()));
                 FailureDecisions.after(
                         state, at, worker.job(), exit, exit.message(), node.id(), events);
+                if (!report.injected()) {
+                    FailureDecisions.holdIfItBreaksGpus(state, at, worker.job(), events);
+                }
             }
         }
     }

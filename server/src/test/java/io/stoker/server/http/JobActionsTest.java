@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Command;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -452,6 +453,8 @@ class JobActionsTest {
 
     @Test
     void namesAKillForMemoryInAJobThatCompleted() {
+        new Asking(server.cluster.controller())
+                .ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         long id = server.submit("{\"run\":\"x\",\"gpus\":1}");
         server.untilState(id, "RUNNING");
         var controller = server.cluster.controller();
