@@ -1,5 +1,8 @@
 package io.stoker.agent;
 
+import io.stoker.model.feature.SetupCommand;
+import java.util.TreeMap;
+import java.util.Map;
 import io.stoker.model.OutputRules;
 import io.stoker.model.LaunchRulesBuilder;
 import io.stoker.model.LaunchRules;
@@ -103,6 +106,21 @@ class AgentLimitsTest {
 
         assertThat(controller.awaitExited(1, 1, 0).getCause()).isEqualTo("TIMEOUT");
         assertThat(controller.awaitExited(1, 1, 0).getMemoryKill()).isTrue();
+    }
+
+    @Test
+    void aSetupThatLostAProcessIsNotCachedForOtherJobs() {
+        assumeTrue(agent.isolation().memory(), agent.isolation().note());
+        String setup = "tail /dev/zero | cat >\"$STOKER_SETUP_DIR/data\"";
+        JobSpec job =
+                limited(0, 48, "true")
+                        .withEnvironment(new TreeMap<>(Map.of(SetupCommand.VARIABLE, setup)));
+
+        for (int id = 1; id <= 2; id++) {
+            controller.start(id, 1, 0, job);
+
+            assertThat(controller.awaitExited(id, 1, 0).getMemoryKill()).as("job " + id).isTrue();
+        }
     }
 
     @Test

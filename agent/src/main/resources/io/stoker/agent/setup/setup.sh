@@ -96,6 +96,18 @@ _changed_container() {
 
 _setup() { "${0%/*}/stoker-shell" -ec "$STOKER_SETUP_COMMAND" setup </dev/null >&2; }
 
+# A pipeline ends with 0 although the kernel has killed a part of it, and its result may be incomplete.
+_had_memory_kill() {
+    set --
+    while IFS=: read -r _ _kind _group; do
+        case $_kind in
+            memory) set -- "$@" "/sys/fs/cgroup/memory$_group/memory.oom_control" ;;
+            '') set -- "$@" "/sys/fs/cgroup$_group/memory.events" ;;
+        esac
+    done </proc/self/cgroup
+    grep -qs '^oom_kill [1-9]' "$@" </dev/null
+} 2>/dev/null
+
 _run() {
     [ "$_entry" != "$_own" ] || { _setup; return; }
     _files=$(_list_worker before; _list_temporary)
@@ -107,7 +119,7 @@ _run() {
             if [ -e "$_name/pyvenv.cfg" ] || [ -e "$_name/conda-meta" ]; then printf '%s\n' "$_name"; fi
         done
     } >"$_entry/made"
-    if [ "$(_list_worker after; _list_temporary)" != "$_files" ] || _links_to_worker || _names_worker ||
+    if [ "$(_list_worker after; _list_temporary)" != "$_files" ] || _links_to_worker || _names_worker || _had_memory_kill ||
         { [ -n "$STOKER_SETUP_CONTAINED" ] && _changed_container; }; then
         printf '%s\n' "$_worker" >"$_entry/only-for"
     fi
