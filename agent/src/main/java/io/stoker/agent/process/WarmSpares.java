@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ShmFolder;
@@ -210,10 +211,12 @@ public final class WarmSpares {
 
     private synchronized Optional<Spare> take(WorkerKey worker, Order.StartWorker order) {
         Spare spare = find(order).filter(one -> one.claimed).orElse(null);
-        // A checkpoint has been restored into the worker's own directory.
+        // A checkpoint has been restored into the worker's own directory. A spare has run
+        // its `setup` as rank 0 of a gang of one.
         if (spare != null
                 && (spare.program == null
                         || !runs(spare.program)
+                        || SetupCache.isUnshared(spare.program.directory())
                         || !order.recovery().path().isEmpty())) {
             end(spare);
             return Optional.empty();

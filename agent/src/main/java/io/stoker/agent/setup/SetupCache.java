@@ -65,22 +65,18 @@ public final class SetupCache {
             return Optional.empty();
         }
         var key = new SetupKey(job, worker.files(), work, variables);
-        Path entry = top.resolve(key.compute(command.get(), image));
+        Path entry = top.resolve(key.compute(command.get(), image, ofRank));
         link(worker, entry, job.user());
         if (!image.isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
             variables.put("STOKER_SETUP_CONTAINED", "1");
         }
         variables.put(DIRECTORY, entry.resolve("files").toString());
-        boolean eachRank = key.namesAny(ofRank);
-        if (eachRank || key.unshared().isPresent()) {
+        Optional<String> unshared = key.unshared();
+        if (unshared.isPresent()) {
             // `setup.sh` knows these two places.
-            variables.put(
-                    DIRECTORY,
-                    variables.get("STOKER_TMPDIR")
-                            + (eachRank ? "/.setup/rank/files" : "/.setup/files"));
-            worker.explain(
-                    "setup: not cached, because "
-                            + key.unshared().orElse("it uses a variable of its rank"));
+            String own = key.namesAny(ofRank) ? "/.setup/rank/files" : "/.setup/files";
+            variables.put(DIRECTORY, variables.get("STOKER_TMPDIR") + own);
+            worker.explain("setup: not cached, because " + unshared.get());
         }
         return Optional.of(entry);
     }
@@ -128,6 +124,11 @@ public final class SetupCache {
         } catch (IOException none) {
             return Optional.empty();
         }
+    }
+
+    /// {@return whether the result of a worker's `setup` may depend on its rank or gang}
+    public static boolean isUnshared(WorkerDirectory worker) {
+        return entry(worker).filter(one -> one.toString().endsWith(SetupKey.UNSHARED)).isPresent();
     }
 
     /// {@return the command that runs `argv` once its worker's `setup`, if any, has succeeded}

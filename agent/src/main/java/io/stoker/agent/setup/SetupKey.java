@@ -29,6 +29,9 @@ import java.util.regex.Pattern;
 /// named file. The rest of an upload is left out, so that an edit of the code does not install
 /// everything again. It also finds out whether the result may be shared at all.
 final class SetupKey {
+    /// Ends the key of a `setup` that runs in each worker. Its entry stays empty.
+    static final String UNSHARED = "-unshared";
+
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final int MAX_WORDS = 20_000;
     private static final int MAX_FILES = 100;
@@ -96,7 +99,8 @@ final class SetupKey {
     }
 
     /// @param image its root file system; empty for none
-    String compute(String command, String image) {
+    /// @param ofRank the variables that tell the worker's ranks apart
+    String compute(String command, String image, Set<String> ofRank) {
         parts.put("user", job.user() + " " + files.account().map(one -> one.uid()).orElse(-1));
         parts.put("command", command);
         parts.put("workdir", job.workingDirectory().orElse(""));
@@ -131,11 +135,14 @@ final class SetupKey {
                 .filter(name ->
                         OF_INSTALLERS.matcher(name).matches() && !OF_WORKER.matcher(name).find())
                 .forEach(name -> parts.put("variable " + name, variables.getOrDefault(name, "")));
+        if (namesAny(ofRank)) {
+            unshare("it uses a variable of its rank");
+        }
         programs.doubt().ifPresent(this::unshare);
         if (!texts.isEmpty() || words > MAX_WORDS) {
             unshare("it names more files than Stoker follows");
         }
-        return ofCommand + "-" + (unshared.isPresent() ? "unshared" : hashOfParts());
+        return ofCommand + (unshared.isPresent() ? UNSHARED : "-" + hashOfParts());
     }
 
     /// {@return why no other worker may use the result} Known after [#compute].

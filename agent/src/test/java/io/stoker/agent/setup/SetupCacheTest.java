@@ -271,6 +271,7 @@ class SetupCacheTest {
     void runsForEachRankWhereItUsesTheRank() throws Exception {
         ofRank = Set.of("LOCAL_RANK");
         Worker worker = worker("echo shard $LOCAL_RANK >$STOKER_SETUP_DIR/data");
+        assertThat(SetupCache.isUnshared(worker.directory())).isTrue();
         for (String rank : List.of("0", "1")) {
             worker.variables().put("LOCAL_RANK", rank);
             assertThat(run(worker, data, "cat $STOKER_SETUP_DIR/data"))

@@ -227,10 +227,14 @@ class FilesIT {
     }
 
     @Test
-    void deleteOutputsRemovesThoseOfAnEndedJobOnly() throws IOException {
+    void deleteOutputsRemovesThoseOfAnEndedJobOnly() throws Exception {
         String job = completed("{run: 'echo 1 > $STOKER_OUTPUT_DIR/f'}");
         assertThat(shell().run("delete-outputs", job).code()).isZero();
-        assertThat(shell().run("cp", job + ":f", "got").err()).contains("there is no");
+        assertThat(shell().run("cp", job + ":f", "got").err())
+                .contains("there is no", "as `stoker delete-outputs` asked");
+        assertThat(get(job + "/outputs/list").body())
+                .content()
+                .contains("\"deleted\":\"the node deleted");
         String running = submit("{run: 'sleep 100'}").out().strip();
         assertThat(shell().run("delete-outputs", running).code()).isNotZero();
         shell().run("cancel", running);
