@@ -173,7 +173,7 @@ failover_faults() { failover thirty_faults; }
 unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discover -s "$programs/../../../python/tests" -p "$@"; }
 failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
 failover_warm() { unit_tests 'test_warm*.py'; }
-failover_resume() { unit_tests test_resume.py; }
+failover_resume() { unit_tests 'test_resume*.py'; }
 failover_trackers() { PATH=$trackers/bin:$PATH unit_tests test_resume.py -k trackers; }
 failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 

@@ -69,7 +69,8 @@ def end(model, **fields):
     reach("end")
     shards = [one.to_local() if hasattr(one, "to_local") else one for one in model.parameters()]
     weights = b"".join(one.detach().float().numpy().tobytes() for one in shards)
-    note("end", result={"weights": hashlib.sha256(weights).hexdigest()} | fields)
+    total = sum(float(one.detach().abs().sum()) for one in shards)
+    note("end", result={"weights": hashlib.sha256(weights).hexdigest()} | fields, total=total)
 
 
 class Samples(torch.utils.data.Dataset):
