@@ -213,11 +213,17 @@ final class UpdateDecisions {
             events.addAll(reopened(state, one, c.by()));
             CheckpointDecisions.discards(state, one, c.choice(), c.by()).ifPresent(events::add);
             missedThrottle(one, c.by()).ifPresent(events::add);
-            if (c.held() && one.heldBy().isEmpty()) {
+            if (c.held() && takesHold(state, one, c.by())) {
                 events.add(new Event.JobHeld(one.id(), c.by()));
             }
         }
         return refusal.map(Decision::refused).orElseGet(() -> Decision.done(events, job.id()));
+    }
+
+    private static boolean takesHold(ClusterState state, Job job, String by) {
+        return job.heldBy().isEmpty()
+                || state.has(ClusterFeature.AUTOMATIC_HOLDS)
+                        && JobDecisions.takesHold(state, job, by);
     }
 
     /// A change of an array reaches only the tasks that have not ended.
