@@ -27,9 +27,28 @@ def _own_names(kind: type) -> set[str]:
     return names[False] - names[True]
 
 
-def _fingerprint(module: Any) -> list[int]:
-    tensors = [getattr(one.data, "_local_tensor", one.data) for one in module.parameters()]
+def fingerprint(module: Any) -> list[int]:
+    made = [one for one in module.parameters() if not torch.nn.parameter.is_lazy(one)]
+    tensors = [getattr(one.data, "_local_tensor", one.data) for one in made]
     return [checksum(one.flatten()[:256]) for one in tensors if type(one) is torch.Tensor and not one.is_meta]
+
+
+def trained_outside(model: Any, optimizers: Iterable[Any]) -> list[Any]:
+    """Returns what the optimizers train beside the model, such as the head of a loss."""
+    known = {id(one) for one in model.parameters()}
+    groups = [group for optimizer in optimizers for group in optimizer.param_groups]
+    return [one for group in groups for one in group["params"] if id(one) not in known]
+
+
+def save_outside(parameters: list[Any]) -> list[Any]:
+    """The Trainer resets only the model's gradients, so those of the others add up over the steps."""
+    return [(one.detach(), one.grad) for one in parameters]
+
+
+def load_outside(parameters: list[Any], saved: list[Any]) -> None:
+    for index, (value, gradient) in enumerate(saved):
+        parameters[index].data.copy_(value)
+        parameters[index].grad = None if gradient is None else gradient.to(parameters[index].device)
 
 
 class Carried:
@@ -41,7 +60,7 @@ class Carried:
         self._numbers = {name: value for name, value in own.items() if type(value) in (int, float)}
         trained = set(trainer.model.modules())
         self._modules = {
-            name: _fingerprint(value)
+            name: fingerprint(value)
             for name, value in vars(trainer).items()
             if isinstance(value, torch.nn.Module) and trained.isdisjoint(value.modules())
         }
@@ -54,7 +73,15 @@ class Carried:
 
     def changed_modules(self) -> dict[str, Any]:
         modules = {name: getattr(self._trainer, name) for name in self._modules}
-        return {name: one for name, one in modules.items() if one and _fingerprint(one) != self._modules[name]}
+        return {name: one for name, one in modules.items() if one and fingerprint(one) != self._modules[name]}
+
+    def modules_around_model(self) -> list[str]:
+        """Returns the modules that hold the model and parameters of their own, as a loss with a head does."""
+        model, wrapped = self._trainer.model, ("model", "model_wrapped", "deepspeed")
+        known = {id(one) for one in model.parameters()}
+        held = {name: one for name, one in vars(self._trainer).items() if isinstance(one, torch.nn.Module)}
+        around = {name: one for name, one in held.items() if name not in (*wrapped, *self._modules)}
+        return [name for name, one in around.items() if any(id(part) not in known for part in one.parameters())]
 
     def modules(self) -> dict[str, Any]:
         return {name: module.state_dict() for name, module in self.changed_modules().items()}

@@ -12,13 +12,15 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from torch.utils.data import DataLoader, IterableDataset
+from torch.utils.data import DataLoader, Dataset, IterableDataset
 
 from .. import _random_states
 from . import _lightning_run, _training
-from ._carried import Unsaved
+from ._carried import Unsaved, load_outside, save_outside, trained_outside
+from ._fingerprints import attributes, plain
 from ._lightning_run import or_else
 from ._loaders import RepeatableBatches, SkippingStream
+from ._selection import Description
 from ._training import Training, requeue
 
 
@@ -31,9 +33,8 @@ def install(lightning: Any) -> None:
         finders = (lightning.callbacks.LearningRateFinder, lightning.callbacks.BatchSizeFinder)
         if _training.current or trainer.fast_dev_run or any(isinstance(one, finders) for one in trainer.callbacks):
             return fit(trainer, model, *arguments, **options)
-        numbers = sorted((str(k), v) for k, v in dict(getattr(model, "hparams", {})).items() if type(v) is float)
-        training = Training([type(model).__name__, numbers, trainer.max_steps])
         call = inspect.signature(fit).bind(trainer, model, *arguments, **options)
+        training = Training(_describe(trainer, model, call.arguments))
         if training.state:
             call.arguments["ckpt_path"] = str(training.state.path)
             if "weights_only" in call.signature.parameters:
@@ -61,6 +62,22 @@ def install(lightning: Any) -> None:
 
     lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_from_state, save_and_keep
     lightning.strategies.Strategy.process_dataloader = process_dataloader
+
+
+def _describe(trainer: Any, model: Any, given: dict[str, Any]) -> Description:
+    hparams = dict(getattr(model, "hparams", {}))
+    numbers = sorted((str(name), one) for name, one in hparams.items() if type(one) is float)
+    basic = [type(model).__name__, numbers, trainer.max_steps]
+    data = [given.get("train_dataloaders"), given.get("datamodule"), attributes(vars(model), Dataset, DataLoader)]
+    own = attributes({name: one for name, one in vars(model).items() if name[0] != "_"} | hparams, int, float, str)
+    details = [trainer.max_epochs, *((name, plain(one)) for name, one in own if name != "training")]
+    return Description(model, basic, _lightning_run.folders(trainer), data, details, trainer.world_size, basic)
+
+
+def _outside(trainer: Any) -> list[Any]:
+    """A sharding strategy gives its optimizers flat copies of the model."""
+    sharded = type(trainer.strategy).__name__.startswith(("FSDP", "DeepSpeed", "ModelParallel"))
+    return [] if sharded else trained_outside(trainer.lightning_module, trainer.optimizers)
 
 
 def _hooks(trainer: Any) -> list[_Hooks]:
@@ -118,7 +135,7 @@ class _Hooks:
 
     def on_train_start(self, trainer: Any, pl_module: Any) -> None:
         self._training.run |= _lightning_run.describe(trainer)
-        self._restore_metrics(trainer, pl_module)
+        self._restore_extras(trainer, pl_module)
         if trainer.is_global_zero:
             self._unsaved = Unsaved([pl_module, trainer.datamodule, *trainer.callbacks], _has_state)
         if self._own.get("done") is not None:
@@ -129,15 +146,17 @@ class _Hooks:
             _random_states.restore(self._own["random"])
             self._continue_passes()
 
-    def _restore_metrics(self, trainer: Any, module: Any) -> None:
-        """Schedulers and callbacks monitor them, and scripts read them after `fit`."""
+    def _restore_extras(self, trainer: Any, module: Any) -> None:
+        load_outside(_outside(trainer), self._own.get("outside", []))
+        # Schedulers and callbacks monitor them, and scripts read them after `fit`.
         for name, value in self._own.get("metrics", {}).items():
             trainer.callback_metrics.setdefault(name, value.to(module.device) if hasattr(value, "to") else value)
 
     def on_fit_end(self, trainer: Any, pl_module: Any) -> None:
         self._finished, complete = True, not trainer.should_stop or _lightning_run.stopped_early(trainer)
+        self._training.finished = complete
         if self._own:  # The state had every step.
-            self._restore_metrics(trainer, pl_module)
+            self._restore_extras(trainer, pl_module)
             _end_restart(trainer)
             _random_states.restore(self._own["random"])
         elif self._step >= 0 and complete and not self._training.is_rescued():
@@ -226,6 +245,7 @@ class _Hooks:
             "metrics": dict(trainer.callback_metrics),
             "random": _random_states.capture(),
             "loop": loop,
+            "outside": save_outside(_outside(trainer)),
             "stop": _lightning_run.stopped_early(trainer),
         }
         folder = self._folder or training.new_folder(trainer.global_step)

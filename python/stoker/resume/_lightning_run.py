@@ -50,6 +50,14 @@ def describe(trainer: Any) -> dict[str, Any]:
     return dict(trainer.strategy.broadcast(run))
 
 
+def folders(trainer: Any) -> list[object]:
+    """Returns what the script has chosen. Asking a logger for its version would choose one."""
+    fields = [vars(one) for one in _loggers(trainer, *_WITH_FILES)]
+    parts = [one.get(name) for one in fields for name in ("_root_dir", "_name", "_version")]
+    parts = [part for part in parts if not isinstance(part, int)]  # A counted version differs in each start.
+    return [trainer.default_root_dir, *filter(None, [*parts, *(one.dirpath for one in _savers(trainer))])]
+
+
 def best_files(trainer: Any) -> list[str]:
     return [one.best_model_path for one in _savers(trainer) if one.monitor and one.best_model_path]
 

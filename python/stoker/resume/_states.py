@@ -2,6 +2,7 @@
 
 A folder has the framework's files, `stoker-rank-R.pt` of each rank, and `stoker-part-P.json` of each file system
 that wrote to it. Those indexes come last and list every file with its size, so half a state never counts.
+A state counts only if this account owns it and this run of the job wrote it, because loading it runs code.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ import contextlib
 import json
 import os
 import shutil
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -20,6 +22,7 @@ from .._ranks import log
 FORMAT = 1
 _REPORTED = "STOKER_FRAMEWORK_STATE"
 _KEPT = 3
+_CLOCK_ERROR_SECONDS = 60
 _LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay", "tmpfs"}
 
 
@@ -33,8 +36,43 @@ def attempt() -> str:
     return os.environ.get("STOKER_EPOCH", "")
 
 
+def run_id() -> str:
+    """Returns the time of the submission and the last discarded attempt. Agents before 0.5.0 set neither."""
+    return os.environ.get("STOKER_RUN_ID", "")
+
+
+def is_of_this_run(index: dict[str, Any]) -> bool:
+    if not run_id() or index.get("run_id"):
+        return run_id() in ("", index.get("run_id"))
+    submitted_millis, discarded = map(int, run_id().split("."))
+    older = float(index.get("time", "inf")) < submitted_millis / 1000 - _CLOCK_ERROR_SECONDS
+    return not older and (not discarded or int(index.get("attempt") or 0) > discarded)
+
+
+def owns(path: Path) -> bool:
+    """Returns whether no other account has made a file or folder, or anything in it."""
+    try:
+        everything = [path, *path.rglob("*")] if path.is_dir() else [path]
+        others = {info.st_uid for one in everything for info in (one.lstat(), one.stat())} - {0, os.geteuid()}
+        if not others:
+            return True
+        # A file server may give this account's files another owner.
+        with tempfile.TemporaryFile(dir=path.parent) as own:
+            return others == {os.fstat(own.fileno()).st_uid}
+    except OSError:
+        return False
+
+
 def _prefix() -> str:
     return f"job-{os.environ.get('STOKER_JOB_ID', 0)}-"
+
+
+def _marker(name: str) -> Path:
+    return worker.checkpoint_dir() / f".{_prefix()}{name}"
+
+
+def _of_run() -> str:
+    return f"-of-{run_id()}" if run_id() else ""
 
 
 def folder_for(key: str, step: int, repeat: int) -> Path:
@@ -44,12 +82,35 @@ def folder_for(key: str, step: int, repeat: int) -> Path:
 
 def rejection(name: str) -> Path:
     """Returns the file that marks a state which did not load."""
-    return worker.checkpoint_dir() / f".{_prefix()}rejected-{name}"
+    return _marker(f"rejected-{name}{_of_run()}")
+
+
+def rejections() -> int:
+    return len(list(worker.checkpoint_dir().glob(rejection("*").name)))
 
 
 def beginning(command: str) -> Path:
     """Returns the file that marks a command whose training has begun."""
-    return worker.checkpoint_dir() / f".{_prefix()}began-{command}"
+    return _marker(f"began-{command}{_of_run()}")
+
+
+def record(fields: dict[str, Any]) -> None:
+    """Notes a training before it has a state, so that a later start does not take it for a similar one."""
+    file = _marker(f"training-{fields['key']}.json")
+    with contextlib.suppress(OSError):
+        with tempfile.NamedTemporaryFile("w", dir=file.parent, prefix=".", delete=False) as new:
+            json.dump(fields | {"run_id": run_id(), "attempt": attempt()}, new)
+        os.replace(new.name, file)
+
+
+def records() -> list[dict[str, Any]]:
+    """Returns this run's trainings. A node that has only a restored state knows its training from that."""
+    found = {one["key"]: one for state in reversed(_all()) if (one := state.parts[0]["run"].get("training"))}
+    for file in worker.checkpoint_dir().glob(_marker("training-*.json").name):
+        with contextlib.suppress(OSError, ValueError):
+            if owns(file) and is_of_this_run(fields := json.loads(file.read_bytes())):
+                found[fields["key"]] = fields
+    return list(found.values())
 
 
 @dataclass
@@ -69,6 +130,8 @@ class State:
     def problem(self) -> str:
         if rejection(self.folder.name).exists():
             return "it did not load"
+        if not owns(self.folder) or self.path.exists() and not owns(self.path):
+            return "another account owns a part of it"
         if len(self.parts) != self.parts[0]["parts"]:
             return f"only {len(self.parts)} of its {self.parts[0]['parts']} parts are on this node"
         for name, size in (one for part in self.parts for one in part["files"].items()):
@@ -81,14 +144,15 @@ class State:
 
 def _read(folder: Path) -> State | None:
     try:
-        parts = [json.loads(file.read_bytes()) for file in sorted(folder.glob("stoker-part-*.json"))]
-    except (OSError, ValueError):
+        parts = [json.loads(file.read_bytes()) for file in sorted(folder.glob("stoker-part-*.json")) if owns(file)]
+        fits = parts and parts[0]["format"] == FORMAT and is_of_this_run(parts[0])
+        return State(folder, parts) if fits else None
+    except (OSError, ValueError, LookupError, TypeError):
         return None
-    return State(folder, parts) if parts and parts[0]["format"] == FORMAT else None
 
 
 def _all() -> list[State]:
-    """Returns this job's states, the newest first."""
+    """Returns the states of this run of the job, the newest first."""
     folders = {folder.name: folder for folder in worker.checkpoint_dir().absolute().glob(_prefix() + "*")}
     if reported := os.environ.get(_REPORTED):
         folders[Path(reported).name] = Path(reported)
@@ -109,18 +173,33 @@ def newest(key: str, aloud: bool) -> State | None:
             return state
         if aloud:
             log(f"the state of step {state.step} is not used: {problem}")
-    if aloud and reported:
-        log("this training starts anew: no usable state has its command, model and settings")
+    if aloud and any(one.parts[0]["key"] == key for one in states):
+        log("this training starts anew: none of its states can be used")
     return None
+
+
+def was_reported() -> bool:
+    return bool(os.environ.get(_REPORTED))
+
+
+def saved_keys() -> set[str]:
+    return {state.parts[0]["key"] for state in _all()}
+
+
+def unrecorded(key: str) -> State | None:
+    """Returns a state of release 0.4.0, unless a training has continued it since."""
+    if any(one["key"] == key for one in records()):
+        return None
+    return next((state for state in _all() if state.parts[0]["key"] == key), None)
 
 
 def newest_step() -> int:
     return next((state.step for state in _all() if not state.problem()), 0)
 
 
-def remove_old(key: str) -> None:
+def remove_old(key: str, keep: int = _KEPT) -> None:
     own = [state for state in _all() if state.parts[0]["key"] == key]
-    kept = [state.folder for state in own if not rejection(state.folder.name).exists()][:_KEPT]
+    kept = [state.folder for state in own if not rejection(state.folder.name).exists()][:keep]
     for folder in worker.checkpoint_dir().absolute().glob(f"{_prefix()}{key}-*"):
         if folder not in kept:
             shutil.rmtree(folder, ignore_errors=True)

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import contextlib
-import hashlib
 import json
 import os
 import re
 import shutil
 import sys
-import tempfile
 import time
 import traceback
 import uuid
@@ -23,18 +21,19 @@ import torch.distributed as dist
 from .. import worker
 from .._errors import StokerError
 from .._ranks import log
-from . import _states, _trackers
+from . import _selection, _states, _trackers
+from ._identity import Record, digest
 from ._protection import Protection
+from ._selection import Description, Selection
 
 _DEFAULT_SAVE_SECONDS = 600
 _POLL_SECONDS = 0.5
 _MAX_STEPS_PER_POLL = 64
 _BEST = "stoker-best"
-_OF_ONE_START = re.compile(r"--local.rank.*|hydra\..*")
+_FREE_REQUEUES = 3
 _LOADS = re.compile(r"(^|_)(load|restore|resume)(_|$)")
 # A script's data may fail to load too, which says nothing about its state.
 _LOADERS = re.compile(r"transformers\.(trainer|integrations)|.*\.checkpoint_connector$|stoker\.|torch\.(nn|optim)\.")
-_TIME_STAMP = re.compile(r"20\d\d[-_./]?[01]\d[-_./]?[0-3]\d([-_T :./]?\d\d)*|1\d{9}(\.\d+)?|\d\d:\d\d:\d\d")
 
 
 class Rescue(Protocol):
@@ -46,6 +45,8 @@ class Rescue(Protocol):
     def protection(self) -> Protection: ...
 
     def rescued_run(self) -> dict[str, Any] | None: ...
+
+    def reject(self, reason: str) -> NoReturn: ...
 
 
 rescue: Rescue | None = None
@@ -77,18 +78,20 @@ def from_first_rank(value: Any) -> Any:
     return values[0]
 
 
-def _digest(value: object) -> str:
-    return hashlib.sha256(repr(value).encode()).hexdigest()[:10]
+def _from_all_ranks(value: Any) -> list[Any]:
+    values = [value] * _size()
+    if _size() > 1:
+        dist.all_gather_object(values, value)
+    return values
 
 
-def _command() -> list[str]:
-    words = [part for word in sys.argv[1:] if not _OF_ONE_START.fullmatch(word) for part in word.split("=")]
-    return [Path(sys.argv[0]).name, *(_TIME_STAMP.sub("", _states.portable(word)) for word in words)]
+def _beginning() -> Path:
+    return _states.beginning(digest(_selection.command()))
 
 
 def began_before() -> bool:
     """Returns whether this start of the script may meet the files of an earlier one."""
-    return bool(rescue and rescue.continues or _states.newest_step() or _states.beginning(_digest(_command())).exists())
+    return bool(rescue and rescue.continues or _states.newest_step() or _beginning().exists())
 
 
 def protection() -> Protection:
@@ -108,6 +111,28 @@ def requeue() -> NoReturn:
     os._exit(worker.REQUEUE)
 
 
+def give_up(name: str) -> NoReturn:
+    """Marks a state so that no attempt loads it again, and ends this attempt."""
+    _end_attempt(_mark_rejected(name))
+
+
+def _mark_rejected(name: str) -> bool:
+    """Returns whether the next attempt costs no retry, as only the first few do."""
+    try:
+        _states.rejection(name).touch()
+    except OSError:
+        return False
+    return _states.rejections() <= _FREE_REQUEUES
+
+
+def _end_attempt(free: bool) -> NoReturn:
+    if free:
+        requeue()
+    log(f"this uses a retry: more than {_FREE_REQUEUES} states were rejected, or the checkpoint folder is not writable")
+    sys.stdout.flush()
+    os._exit(1)
+
+
 def is_load_error(error: BaseException) -> bool:
     """Returns whether a state is at fault, and not memory, a GPU or another rank."""
     frames = [(f.f_globals.get("__name__", ""), f.f_code.co_name) for f, _ in traceback.walk_tb(error.__traceback__)]
@@ -118,43 +143,57 @@ def is_load_error(error: BaseException) -> bool:
 
 
 class Training:
-    def __init__(self, settings: object) -> None:
-        """A job may run several trainings. `settings` tells them apart, together with the command and their order."""
-        same = _digest([_command(), settings])
-        names = ("STOKER_JOB_ID", "STOKER_EPOCH", "TORCHELASTIC_RESTART_COUNT", "RANK", "SLURM_PROCID", "LOCAL_RANK")
-        start = _digest([same, rescue and rescue.round, *(os.environ.get(name, "0") for name in names)])
-        self._finished = Path(os.environ.get("STOKER_TMPDIR") or tempfile.gettempdir(), f"stoker-finished-{start}")
-        self._key = _digest([same, self._finished.stat().st_size if self._finished.exists() else 0])
+    def __init__(self, description: Description) -> None:
+        self._selection = selection = Selection(description, rescue.round if rescue else None)
+        first = os.environ.get("RANK", os.environ.get("LOCAL_RANK", "0")) == "0" or description.ranks == 1
+        if first and _selection.begun:  # The script has caught an exception of that training, or it has finished.
+            _states.remove_old(_selection.begun[-1], keep=1)
         rescued = rescue.rescued_run() if rescue else None
-        first = os.environ.get("RANK", os.environ.get("LOCAL_RANK", "0")) == "0"
+        if rescued is None:
+            selection.continue_recorded()
+        elif rescue and (differences := selection.continue_rescued(rescued.get("training"))):
+            rescue.reject(f"belongs to a training that differs in its {' and '.join(differences)}")
+        if first and selection.remark:
+            log(selection.remark)
         self.state = None if rescued is not None or worker.resume_from() else _states.newest(self._key, aloud=first)
         # What makes a later start the same run, such as its folders.
         self.run: dict[str, Any] = dict(rescued or (self.state.parts[0]["run"] if self.state else {}))
         self.earlier_seconds = float(self.run.get("seconds", 0))
-        self.wanted = self.stopping = self.stepped = False
+        self.wanted = self.stopping = self.stepped = self.finished = False
         self._began_at = self._saved_at = self._polled_at = time.monotonic()
         self._steps_per_poll = self._until_poll = 1
         self._reported: Protection | None = None
         self._progress_at = 0.0
         self._problem = ""
 
+    @property
+    def _key(self) -> str:
+        return self._selection.key
+
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
         global current
-        current, offered = self, _trackers.offer(self.run)
+        current, offered, returned = self, _trackers.offer(self.run), False
         try:
             self._put_best_back()
             yield
+            returned = True
         except BaseException as error:  # That of PyTorch's distributed checkpoints is no Exception.
             if self.state and not self.stepped and is_load_error(error):
                 traceback.print_exc()
-                self._reject(self.state)
+                _end_attempt(self._reject(self.state, "did not load"))
             raise
         finally:
             current = None
             _trackers.withdraw(offered)
-        with contextlib.suppress(OSError), self._finished.open("a") as count:
-            count.write("+")
+            self._selection.end(returned)
+        if self.finished and "training" in self.run:
+            self._record()
+        _states.remove_old(self._key, keep=1)
+
+    def _record(self) -> None:
+        self.run["training"] = self.run["training"] | {"finished": self.finished}
+        _states.record(self.run["training"])
 
     def _put_best_back(self) -> None:
         """This attempt may have another node or working directory."""
@@ -162,27 +201,37 @@ class Training:
             assert self.state
             _states.link(self.state.folder / _BEST / str(number), Path(_states.local(path)))
 
-    def _reject(self, state: _states.State) -> NoReturn:
-        log(f"the state of step {state.step} did not load; the next attempt takes an older one")
-        _states.rejection(state.folder.name).touch()
+    def _reject(self, state: _states.State, reason: str) -> bool:
+        log(f"the state of step {state.step} {reason}; the next attempt takes an older one")
+        free = _mark_rejected(state.folder.name)
         if older := _states.newest(self._key, aloud=False):
             worker.saved(older.step, older.folder)
-        requeue()
+        return free
+
+    def _require_agreement(self, keys: set[str], steps: list[int]) -> None:
+        """Takes the ranks' trainings, and their steps in ascending order."""
+        if steps[-1] and len(keys) > 1 or len(steps) > 1 and steps[0]:
+            rejects = self.state and (len(keys) > 1 or self.state.step > steps[0])
+            free = self._reject(self.state, "is not that of every rank") if self.state and rejects else True
+            _end_attempt(not _highest(not free)[0])
+        if len(steps) > 1:
+            raise StokerError(
+                f"some ranks have the state of step {steps[-1]}, and others that of {steps[0]}; the next attempt"
+                " gets the job's checkpoint on every node"
+            )
 
     def begin(self) -> dict[str, Any]:
         """Checks that all ranks resume one step, and returns what this rank saved with it."""
         step = self.state.step if self.state else 0
-        highest, negated_lowest = _highest(step, -step)
-        if highest != -negated_lowest:
-            if self.state and step > -negated_lowest > 0:
-                self._reject(self.state)
-            raise StokerError(
-                f"some ranks have the state of step {highest}, and others that of {-negated_lowest}; the next attempt"
-                " gets the job's checkpoint on every node"
-            )
+        ranks = _from_all_ranks((self._key, step, self._selection.features))
+        self._require_agreement({one[0] for one in ranks}, sorted({one[1] for one in ranks}))
+        self._selection.key = ranks[0][0]
+        self.finished = bool(self.run.get("training", {}).get("finished"))
+        self.run["training"] = vars(Record.of(self._key, (features for _, _, features in ranks)))
+        self._record()
         self._began_at = self._saved_at = time.monotonic()
         with contextlib.suppress(OSError):
-            _states.beginning(_digest(_command())).touch()
+            _beginning().touch()
         if not self.state:
             return {}
         if _rank() == 0:
@@ -195,7 +244,8 @@ class Training:
         return dict(torch.load(state.folder / f"stoker-rank-{rank}.pt", map_location="cpu", weights_only=False))
 
     def identity(self) -> dict[str, Any]:
-        return self.run | {"seconds": self.earlier_seconds + time.monotonic() - self._began_at}
+        own = {"training": self.run["training"] | {"finished": self.finished}} if "training" in self.run else {}
+        return self.run | own | {"seconds": self.earlier_seconds + time.monotonic() - self._began_at}
 
     def is_rescued(self) -> bool:
         if (now := protection()) != self._reported:
@@ -244,10 +294,10 @@ class Training:
         best = [path for path in best if not _states.stays_in_place(Path(path))]
         _highest(0)
         try:
-            folder.mkdir(parents=True, exist_ok=True)
+            folder.mkdir(0o755, parents=True, exist_ok=True)
             torch.save(own, folder / f"stoker-rank-{_rank()}.pt")
             # One of the ranks that see the same files copies them, and one that sees the same folder reports it.
-            if not in_place and save.exists() and _is_first(folder / f".{_digest([os.uname()[1], save.resolve()])}"):
+            if not in_place and save.exists() and _is_first(folder / f".{digest([os.uname()[1], save.resolve()])}"):
                 _states.link(save, folder / save.name)
             for number, path in enumerate(best if _rank() == 0 else ()):
                 _states.link(Path(path), folder / _BEST / str(number))
@@ -275,7 +325,7 @@ class Training:
         try:
             files = [*_states.files(save), *folder.glob("stoker-rank-*.pt")]
             index |= {"format": _states.FORMAT, "key": self._key, "attempt": _states.attempt(), "time": time.time()}
-            index |= {"ranks": _size(), "run": self.identity(), "path": name(save)}
+            index |= {"ranks": _size(), "run_id": _states.run_id(), "run": self.identity(), "path": name(save)}
             index["files"] = {name(file): file.stat().st_size for file in files}
             (folder / f"stoker-part-{part}.json").write_text(json.dumps(index))
             worker.saved(index["step"], folder, part=(part, index["parts"]) if index["parts"] > 1 else None)

@@ -15,13 +15,17 @@ from transformers.training_args import TrainingArguments
 
 from .. import _random_states
 from . import _trackers, _training
-from ._carried import Carried, Unsaved
+from ._carried import Carried, Unsaved, load_outside, save_outside, trained_outside
+from ._fingerprints import attributes, plain
 from ._loaders import RepeatableReads
 from ._protection import Protection
+from ._selection import Description
 from ._states import local, portable
 from ._training import Training, requeue
 
 _SETTINGS = ("learning_rate", "max_steps", "num_train_epochs", "per_device_train_batch_size", "seed")
+_MORE_SETTINGS = ("weight_decay", "warmup_ratio", "lr_scheduler_type", "optim", "max_grad_norm", "adam_beta2")
+_LOSSES = ("_total_loss_scalar", "_globalstep_last_logged")
 _FOLDERS = ("output_dir", "logging_dir", "run_name")
 _RATES = ("train_samples_per_second", "train_steps_per_second")
 
@@ -35,8 +39,7 @@ def install(module: Any) -> None:
     def train(trainer: Any, resume_from_checkpoint: Any = None, *arguments: Any, **options: Any) -> Any:
         if _training.current or options.get("trial", next(iter(arguments), None)) is not None:
             return original(trainer, resume_from_checkpoint, *arguments, **options)
-        samples = len(trainer.train_dataset) if isinstance(trainer.train_dataset, Sized) else 0
-        training = Training([type(trainer.model).__name__, samples, *(getattr(trainer.args, n) for n in _SETTINGS)])
+        training = Training(_describe(trainer))
         callback = StokerCallback(trainer, training)
         try:
             with training.running():
@@ -50,6 +53,18 @@ def install(module: Any) -> None:
         _accept_own_folder(TrainingArguments)
     if hasattr(module, "skip_first_batches"):
         module.skip_first_batches = functools.partial(_skip_in_same_epoch, module.skip_first_batches)
+
+
+def _describe(trainer: Any) -> Description:
+    model, args = trainer.model, trainer.args
+    samples = len(trainer.train_dataset) if isinstance(trainer.train_dataset, Sized) else 0
+    basic = [type(model).__name__, samples, *(getattr(args, name) for name in _SETTINGS)]
+    more = [str(getattr(args, name, None)) for name in _MORE_SETTINGS]
+    rates = attributes(getattr(getattr(model, "config", None), "__dict__", {}), float)
+    own = attributes(vars(model), int, float, str) if model is not None else []
+    details = [args.warmup_steps, *((name, plain(one)) for name, one in own if name != "training")]
+    settings = [type(trainer).__name__, basic, more, rates]
+    return Description(model, settings, [args.output_dir], trainer.train_dataset, details, args.world_size, basic)
 
 
 def _accept_own_folder(arguments: Any) -> None:
@@ -83,6 +98,8 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         self._best: str | None = None
         self._reads = RepeatableReads(())
         self._random: dict[str, Any] = {}
+        self._earlier_loss = 0.0
+        self._unlogged: Any = None
         self._in_epoch = self._finished = self._has_end = False
         self._evaluates_first = getattr(trainer.args, "eval_on_start", False)
         for name, path in training.run.get("folders", {}).items():
@@ -92,6 +109,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
             trainer.args.eval_on_start = False
         trainer.add_callback(self)
         wrappers = {"get_batch_samples": self._batches, "save_model": self._save_model, "_save_checkpoint": self._save}
+        wrappers["_maybe_log_save_evaluate"] = self._add_earlier_loss
         self._wrapped = {name: vars(trainer).get(name) for name in wrappers if hasattr(trainer, name)}
         for name in self._wrapped:
             setattr(trainer, name, functools.partial(wrappers[name], getattr(trainer, name)))
@@ -139,6 +157,11 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
     def _restore(self, state: Any, control: Any) -> None:
         own = self._own
         self._carried.load(own["numbers"], own["modules"])
+        load_outside(self._outside(), own.get("outside", []))
+        # The Trainer sums the losses from 0 after a resume, but divides `train_loss` by all steps.
+        vars(self._trainer).update(own.get("losses", {}))
+        self._earlier_loss = own.get("unlogged", 0.0)
+        self._count_as_logged(self._earlier_loss)
         for callback in filter(_has_state, self._callbacks()):
             if saved := own["callbacks"].get(type(callback).__name__):
                 getattr(callback, "load_state_dict", vars(callback).update)(saved.pop(0))
@@ -146,6 +169,25 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         # The Trainer would run one more step.
         self._finished = control.should_training_stop = own["finished"]
         self._random = own.get("random", {}) if self._finished else {}
+
+    def _is_sharded(self) -> bool:
+        return bool(self._trainer.is_fsdp_enabled or self._trainer.is_deepspeed_enabled)
+
+    def _outside(self) -> list[Any]:
+        return [] if self._is_sharded() else trained_outside(self._trainer.model, [self._trainer.optimizer])
+
+    def _count_as_logged(self, loss: float) -> None:
+        if hasattr(self._trainer, "_total_loss_scalar"):
+            self._trainer._total_loss_scalar += loss
+
+    def _add_earlier_loss(self, original: Any, unlogged: Any, *arguments: Any, **options: Any) -> Any:
+        """The first log line after a resume covers the steps since the last line, also those before the fault."""
+        self._unlogged = unlogged
+        if self._earlier_loss:
+            unlogged += self._earlier_loss
+            self._count_as_logged(-self._earlier_loss)
+            self._earlier_loss = 0.0
+        return original(unlogged, *arguments, **options)
 
     def on_epoch_begin(self, args: Any, state: Any, control: Any, train_dataloader: Any = None, **_: Any) -> None:
         self._order, self._in_epoch = None, True
@@ -198,6 +240,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
 
     def on_train_end(self, args: Any, state: Any, control: Any, **_: Any) -> None:
         _random_states.restore(self._random)  # The script may go on, with another training.
+        self._training.finished = self._finished or self._is_complete(state, control)
 
     def _epoch_end_follows(self, state: Any) -> bool:
         """A resumed Trainer omits the evaluation and save at the end of a finished epoch."""
@@ -240,6 +283,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         best = state.best_model_checkpoint
         own = self._extras() | {"best": best and portable(best), "finished": self._is_complete(state, control)}
         own |= {"read": self._reads.last_read, "random": _random_states.capture()}
+        training.finished = own["finished"]
         training.commit(state.global_step, folder, save, own, [best] if best else [])
         self._has_end = control.should_training_stop
         if training.stopping and self._epoch_end_follows(state):
@@ -262,10 +306,14 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
             saved = one.state_dict() if hasattr(one, "load_state_dict") else one.state().get("attributes", {})
             callbacks.setdefault(type(one).__name__, []).append(saved)
         # The state of a sharded module needs collectives, and ranks may disagree on whether it changed.
-        if sharded := self._trainer.is_fsdp_enabled or self._trainer.is_deepspeed_enabled:
-            self._unsaved.tell(self._carried.changed_modules())
+        if sharded := self._is_sharded():
+            self._unsaved.tell([*self._carried.changed_modules(), *self._carried.modules_around_model()])
         modules = {} if sharded else self._carried.modules()
-        return {"order": self._order, "callbacks": callbacks, "numbers": self._carried.numbers(), "modules": modules}
+        extras: dict[str, Any] = {"order": self._order, "callbacks": callbacks}
+        extras |= {"numbers": self._carried.numbers(), "modules": modules}
+        losses = {name: one for name, one in vars(self._trainer).items() if name in _LOSSES}
+        extras["unlogged"] = 0.0 if self._unlogged is None else float(self._unlogged)
+        return extras | {"losses": losses, "outside": save_outside(self._outside())}
 
     def on_log(self, args: Any, state: Any, control: Any, logs: Any = None, **_: Any) -> None:
         if "loss" in (logs or {}) and state.is_world_process_zero:

@@ -11,7 +11,7 @@ import traceback
 import weakref
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
 
 import torch
 from torch.optim.optimizer import register_optimizer_step_pre_hook
@@ -21,7 +21,7 @@ from .._errors import StokerError
 from .._ranks import Progress, log, ranks_of_worker
 from .._replicas import CHECK_EVERY_STEPS
 from .._rpc import Interrupted, call
-from ..resume import _states, _training
+from ..resume import _training
 from ..resume._protection import Protection
 from ._generators import Generators
 from ._link import SupervisorLink
@@ -109,9 +109,11 @@ class Marks:
     def reject_if_unloadable(self, error: Exception) -> None:
         if self._serial == self._first > 0 and not self._computes and _training.is_load_error(error):
             traceback.print_exc()
-            log(f"the state of step {self._step} did not load; the next attempt takes an older one")
-            _states.rejection(checkpoint_name(self._step)).touch()
-            _training.requeue()
+            self.reject("did not load")
+
+    def reject(self, reason: str) -> NoReturn:
+        log(f"the state of step {self._step} {reason}; the next attempt takes an older one")
+        _training.give_up(checkpoint_name(self._step))
 
     def refuse(self, reason: str, fallback: Protection = Protection.NO_RESCUE) -> None:
         self._fallback = fallback

@@ -414,7 +414,9 @@ final class Wire {
                 recovery.getNode(),
                 recovery.getStep(),
                 Math.max(0, recovery.getSaveMillis()),
-                Math.max(0, recovery.getFailureMillis()));
+                Math.max(0, recovery.getFailureMillis()),
+                recovery.getSubmittedAt(),
+                recovery.getDiscardedEpoch());
     }
 
     private static AgentInput saving(AskToSave ask) throws MalformedException {

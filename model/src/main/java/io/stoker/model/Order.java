@@ -201,7 +201,20 @@ public sealed interface Order {
     /// @param step the training step it holds, -1 when nobody said
     /// @param saveMillis how long saving takes, 0 when it is not known
     /// @param failureMillis mean time between failures that would stop the gang, 0 when not known
-    record Recovery(String path, String node, long step, long saveMillis, long failureMillis) {
+    /// @param submittedAt tells the job from another cluster's with its number; 0 when not known
+    /// @param discardedEpoch as in [Checkpoints]
+    record Recovery(
+            String path,
+            String node,
+            long step,
+            long saveMillis,
+            long failureMillis,
+            long submittedAt,
+            long discardedEpoch) {
+        /// The constructor of release 0.4.0.
+        public Recovery(String path, String node, long step, long saveMillis, long failureMillis) {
+            this(path, node, step, saveMillis, failureMillis, 0, 0);
+        }
 
         /// Nothing is known.
         public static final Recovery NONE = new Recovery("", "", -1, 0, 0);

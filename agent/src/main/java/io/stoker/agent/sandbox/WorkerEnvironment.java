@@ -184,6 +184,10 @@ public record WorkerEnvironment(
         variables.put("STOKER_ATTEMPT", Integer.toString(restarts));
         variables.put("STOKER_RESTART_COUNT", Integer.toString(restarts));
         variables.put("STOKER_EPOCH", Long.toString(order.epoch()));
+        Order.Recovery run = order.recovery();
+        variables.put(
+                "STOKER_RUN_ID",
+                run.submittedAt() == 0 ? "" : run.submittedAt() + "." + run.discardedEpoch());
         variables.put(
                 "STOKER_GENERATION", Integer.toString(order.gang().membership().generation()));
         variables.put("STOKER_RANK", Integer.toString(place.place()));

@@ -157,7 +157,9 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
                 newest.map(saved -> nameOf(state, saved.nodeId())).orElse(""),
                 newest.map(Checkpoints.Saved::step).orElse(-1L),
                 job.checkpoints().saveMillis(),
-                meanMillisToFailure(state, job, outlivesNodes(attempt) ? 1 : nodes.size()));
+                meanMillisToFailure(state, job, outlivesNodes(attempt) ? 1 : nodes.size()),
+                job.submittedAt(),
+                job.checkpoints().discardedEpoch());
     }
 
     /// Survivors keep the state, and save it if the attempt ends. The rate of one node then stands

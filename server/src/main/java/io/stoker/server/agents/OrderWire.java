@@ -152,7 +152,9 @@ final class OrderWire {
                                 .setNode(o.recovery().node())
                                 .setStep(o.recovery().step())
                                 .setSaveMillis(o.recovery().saveMillis())
-                                .setFailureMillis(o.recovery().failureMillis()));
+                                .setFailureMillis(o.recovery().failureMillis())
+                                .setSubmittedAt(o.recovery().submittedAt())
+                                .setDiscardedEpoch(o.recovery().discardedEpoch()));
     }
 
     private static GangMembership.Builder membership(Membership m) {
