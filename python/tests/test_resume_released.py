@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sys
 from pathlib import Path
 
 from warm_gangs import WarmGangTest
@@ -16,6 +17,7 @@ class ReleasedStateTest(WarmGangTest):
     def prepare(self):
         from stoker import resume
 
+        sys.argv[1:] = []  # The command is part of a state's key, and must not name this checkout.
         if self.protected:
             resume._install()
 
