@@ -109,7 +109,7 @@ mkfs.ext4 e2fsprogs full disks" linters=$'shellcheck shellcheck\nnpm npm'
     full) tools+=$'\n'$linters ;;
   esac
   provide "$tools"
-  if ((${#arguments[@]})); then test_with_maven || built=no; else build || built=no; fi
+  if ((${#arguments[@]})); then test_with_maven; else build || built=no; fi
   # Linters need no build, so one run shows their findings beside the compiler's.
   [[ $mode != checks && $mode != full ]] || computing+=(lint:{format,java,shell,python,javascript,grafana,workflows,exempt} manual)
   if [[ $built = no ]]; then
