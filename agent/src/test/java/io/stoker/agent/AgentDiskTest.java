@@ -43,6 +43,18 @@ class AgentDiskTest {
     }
 
     @Test
+    void hardLinksIntoACacheDoNotCountAsScratchSpace() throws IOException {
+        Path cached = Files.write(directory.resolve("cached"), new byte[40 << 20]);
+        start(AgentConfig.of("node-1", directory));
+        WorkerRequest little = new WorkerRequest(GpuRequest.NONE, 0, 0).withIo(0, 8);
+        String script = "ln " + cached + " linked || exit; " + FILL.formatted(24);
+        controller.start(1, 1, 0, AgentProcessTest.script(script).withWorker(little));
+
+        assertThat(controller.awaitExited(1, 1, 0).getMessage())
+                .containsPattern("it filled (8|9|1\\d|2[0-4]) MiB");
+    }
+
+    @Test
     void endsAWorkerThatOutgrowsTheScratchSpaceItAskedFor() {
         start(AgentConfig.of("node-1", directory));
         WorkerRequest little = new WorkerRequest(GpuRequest.NONE, 0, 0).withIo(0, 8);

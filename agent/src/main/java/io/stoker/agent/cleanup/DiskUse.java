@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Measures the blocks that deleting folders would free. A file with hard links counts once, and
 /// not at all if one of its links lies outside these folders. Neither does what cannot be read,
 /// or is mounted there.
-final class DiskUse {
+public final class DiskUse {
     private final Map<Id, Linked> linked = new HashMap<>();
 
     private record Id(long device, long number) {}
@@ -41,6 +41,14 @@ final class DiskUse {
         int linksFound;
         int links;
         @Nullable Holders holders;
+    }
+
+    /// {@return the blocks that deleting one folder would free}
+    public static long bytes(Path folder) {
+        var use = new DiskUse();
+        Map<Object, Long> blocks = use.measure(List.of(folder), List.of());
+        use.finish();
+        return blocks.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /// {@return the blocks of these folders, which lack those of linked files until [#finish]}

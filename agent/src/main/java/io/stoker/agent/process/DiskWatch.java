@@ -1,6 +1,7 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.cleanup.Deletions;
+import io.stoker.agent.cleanup.DiskUse;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.workdir.DiskNote;
@@ -100,8 +101,14 @@ final class DiskWatch {
         try {
             Map<WorkerKey, Long> found = new HashMap<>();
             Map<String, Long> folders = sizes(live.values());
-            live.forEach((key, worker) ->
-                    found.put(key, folders.getOrDefault(worker.directory().path().toString(), 0L)));
+            live.forEach((key, worker) -> {
+                Path folder = worker.directory().path();
+                long bytes = folders.getOrDefault(folder.toString(), 0L);
+                long limit = may.getOrDefault(key, 0L);
+                // `du` also counts hard links into a package cache, which took no room.
+                boolean tooLarge = bytes >= toBlame || limit > 0 && bytes > limit;
+                found.put(key, tooLarge ? DiskUse.bytes(folder) : bytes);
+            });
             sizes = Map.copyOf(found);
             found.forEach((key, bytes) -> {
                 long limit = may.getOrDefault(key, 0L);
