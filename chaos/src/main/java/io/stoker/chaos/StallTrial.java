@@ -74,7 +74,8 @@ final class StallTrial {
     }
 
     /// Each node has one long job and one replica, and later a long job that does not wait for it.
-    /// Two users submit the jobs that follow: sweeps whose good values leave one node free, and short jobs.
+    /// Two users submit the jobs that follow: sweeps whose good values leave one node free, and
+    /// short jobs.
     static JobSpec job(long seed, int number) {
         int round = number / nodes(seed);
         JobSpec job =

@@ -241,7 +241,8 @@ final class SetupKey {
         addContent("file " + name, file).ifPresentOrElse(texts::add, () -> addManifests(file));
     }
 
-    /// Their words are not followed: most name the project's own code. Only `setup.py` is a program.
+    /// Their words are not followed: most name the project's own code. Only `setup.py` is a
+    /// program.
     private void addManifests(Path folder) {
         for (String name : MANIFESTS) {
             Path file = folder.resolve(name);

@@ -25,7 +25,8 @@ final class EarlierLimits {
     private final Path file;
     private Map<String, Long> milliwatts = new TreeMap<>();
 
-    /// GPUs that may have the limit asked for, although a crash or a full disk kept it off the file.
+    /// GPUs that may have the limit asked for, although a crash or a full disk kept it off the
+    /// file.
     private final Set<String> unconfirmed;
 
     EarlierLimits(Path file) throws IOException {

@@ -318,7 +318,8 @@ public final class FailingNodeLoop implements Loop {
     }
 
     /// Failures of other values blame no node, but it may be broken. So the jobs that failed there
-    /// retry elsewhere, which gives evidence, and the rest of their batch tries it ever more rarely.
+    /// retry elsewhere, which gives evidence, and the rest of their batch tries it ever more
+    /// rarely.
     private void pause(
             long now,
             String user,

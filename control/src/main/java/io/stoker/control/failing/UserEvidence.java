@@ -240,8 +240,8 @@ final class UserEvidence {
                 .toList();
     }
 
-    /// {@return how often a job's batch has failed on a node; 0 if it fails on more than `maxNodes`,
-    /// or now and then anywhere}
+    /// {@return how often a job's batch has failed on a node; 0 if it fails on more than
+    /// `maxNodes`, or now and then anywhere}
     int isolatedFailures(long now, Job job, int nodeId, long maxNodes) {
         List<Integer> nodes =
                 failures.stream()

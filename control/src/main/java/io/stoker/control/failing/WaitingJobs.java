@@ -37,8 +37,8 @@ final class WaitingJobs {
         return jobs;
     }
 
-    /// A job that has failed on the node stays off it for longer: it is first in line, and would use
-    /// up its retries on testing the node.
+    /// A job that has failed on the node stays off it for longer: it is first in line, and would
+    /// use up its retries on testing the node.
     static void keepOff(long now, int nodeId, List<Job> jobs, long untilAt, Actions actions) {
         propose(
                 now,
