@@ -159,7 +159,7 @@ class _Hooks:
             self._restore_extras(trainer, pl_module)
             _end_restart(trainer)
             _random_states.restore(self._own["random"])
-        elif self._step >= 0 and complete and not self._training.is_rescued():
+        elif self._step >= 0 and complete:
             self._save(trainer)  # Otherwise a fault in the rest of the script would repeat the training.
 
     def on_train_batch_start(self, trainer: Any, pl_module: Any, batch: Any, batch_idx: int) -> None:

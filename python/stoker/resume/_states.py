@@ -26,9 +26,13 @@ _CLOCK_ERROR_SECONDS = 60
 _LOCAL_FILE_SYSTEMS = {"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "overlay", "tmpfs"}
 
 
+def is_state(path: Path) -> bool:
+    return os.path.isfile(path / "stoker-part-0.json")
+
+
 def hide_own_checkpoint() -> None:
     """A script that reads `STOKER_RESUME_FROM` expects what it has reported itself."""
-    if (path := worker.resume_from()) and os.path.isfile(path / "stoker-part-0.json"):
+    if (path := worker.resume_from()) and is_state(path):
         os.environ.update({_REPORTED: str(path), "STOKER_RESUME_FROM": ""})
 
 
@@ -123,6 +127,10 @@ class State:
         return int(self.parts[0]["step"])
 
     @property
+    def finished(self) -> bool:
+        return bool(self.parts[0]["run"].get("training", {}).get("finished"))
+
+    @property
     def path(self) -> Path:
         """What the framework loads."""
         return self.folder / str(self.parts[0]["path"])
@@ -154,10 +162,20 @@ def _read(folder: Path) -> State | None:
 def _all() -> list[State]:
     """Returns the states of this run of the job, the newest first."""
     folders = {folder.name: folder for folder in worker.checkpoint_dir().absolute().glob(_prefix() + "*")}
-    if reported := os.environ.get(_REPORTED):
+    if reported := os.environ.get(_REPORTED) or worker.resume_from():  # A supervisor does not hide it.
         folders[Path(reported).name] = Path(reported)
     states = [state for folder in folders.values() if (state := _read(folder))]
     return sorted(states, key=lambda state: (state.step, state.parts[0]["time"]), reverse=True)
+
+
+def of_training(key: str) -> list[State]:
+    return [state for state in _all() if state.parts[0]["key"] == key]
+
+
+def of_only_unrecorded_training() -> list[State]:
+    """Returns the states of release 0.4.0, if they are all of one training."""
+    states = [state for state in _all() if "training" not in state.parts[0]["run"]]
+    return states if len({state.parts[0]["key"] for state in states}) == 1 else []
 
 
 def newest(key: str, aloud: bool) -> State | None:
@@ -190,7 +208,7 @@ def unrecorded(key: str) -> State | None:
     """Returns a state of release 0.4.0, unless a training has continued it since."""
     if any(one["key"] == key for one in records()):
         return None
-    return next((state for state in _all() if state.parts[0]["key"] == key), None)
+    return next(iter(of_training(key)), None)
 
 
 def newest_step() -> int:
@@ -198,8 +216,7 @@ def newest_step() -> int:
 
 
 def remove_old(key: str, keep: int = _KEPT) -> None:
-    own = [state for state in _all() if state.parts[0]["key"] == key]
-    kept = [state.folder for state in own if not rejection(state.folder.name).exists()][:keep]
+    kept = [state.folder for state in of_training(key) if not rejection(state.folder.name).exists()][:keep]
     for folder in worker.checkpoint_dir().absolute().glob(f"{_prefix()}{key}-*"):
         if folder not in kept:
             shutil.rmtree(folder, ignore_errors=True)

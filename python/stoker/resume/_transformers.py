@@ -250,7 +250,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         """The save goes to a folder of its own, so that the script's folder has the files of an undisturbed run."""
         wanted = self._training.wanted and not self._epoch_end_follows(state)
         if control.should_training_stop:  # Otherwise a fault in the rest of the script would repeat the training.
-            wanted = not (self._in_epoch or self._finished or self._has_end or self._training.is_rescued())
+            wanted = not (self._in_epoch or self._finished or self._has_end)
         if wanted and not control.should_save and not control.should_evaluate:
             self._folder, self._best = self._training.new_folder(state.global_step), state.best_model_checkpoint
             values = {"output_dir": str(self._folder), "save_only_model": False, "push_to_hub": False}

@@ -18,6 +18,7 @@ from torch.utils.data import DataLoader, IterableDataset, RandomSampler
 
 from .._ranks import log
 from .._replicas import load_optimizer
+from ..resume._carried import load_outside, trained_outside
 from ._hooks import missing
 from ._marks import Marks
 from ._model import copy_containers, numbers
@@ -93,8 +94,9 @@ class _Adapter:
         self._wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
         if self._saved:
             self._wrap(trainer._checkpoint_connector, "resume_start", self._resume_start)
-            # A state of release 0.3.0 has no other record of the run's folder.
-            for callback in trainer.checkpoint_callbacks:
+            # A state of release 0.3.0 has no other record of the run's folder. For a later one the folder must be
+            # as the script has set it, because that identifies the training.
+            for callback in () if marks.rescued_run() else trainer.checkpoint_callbacks:
                 if getattr(callback, "dirpath", "") is None:
                     callback.dirpath = self._saved["checkpoint"]["callbacks"].get(callback.state_key, {}).get("dirpath")
 
@@ -193,7 +195,7 @@ class _Adapter:
         results = [(key, one.meta, _sums(one)) for key, one in self._loop._results.items() if one.meta.on_epoch]
 
         def whole() -> dict[str, Any]:
-            weights, optimizers = tensors()
+            weights, optimizers, loop["outside"] = tensors()
             checkpoint = small | {"state_dict": weights, "optimizer_states": optimizers}
             checkpoint["pytorch-lightning_version"] = self._lightning.__version__
             for owner in (module, trainer.datamodule):
@@ -251,6 +253,7 @@ class _Adapter:
         connector._loaded_checkpoint = {}
         for index, optimizer in enumerate(trainer.optimizers):
             load_optimizer(optimizer, checkpoint["optimizer_states"][index])
+        load_outside(trained_outside(module, trainer.optimizers), loop.get("outside", []))
         self._marks.restore_flags(module)
         trainer.should_stop = loop["stop"]
         trainer.fit_loop._last_train_dl_reload_epoch = loop["reloaded"]

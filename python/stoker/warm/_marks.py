@@ -23,11 +23,12 @@ from .._replicas import CHECK_EVERY_STEPS
 from .._rpc import Interrupted, call
 from ..resume import _training
 from ..resume._protection import Protection
+from ._checkpoints import rejection_name
 from ._generators import Generators
 from ._link import SupervisorLink
 from ._meeting import Membership, attempt_key
 from ._model import Model, copy_containers, loading_flags
-from ._store import Snapshots, checkpoint_name, deadline
+from ._store import Snapshots, deadline
 
 _UPDATE_SECONDS = 30
 _GRADIENT_SECONDS = 0.5
@@ -113,7 +114,7 @@ class Marks:
 
     def reject(self, reason: str) -> NoReturn:
         log(f"the state of step {self._step} {reason}; the next attempt takes an older one")
-        _training.give_up(checkpoint_name(self._step))
+        _training.give_up(rejection_name(self._step, self._link.plan.training))
 
     def refuse(self, reason: str, fallback: Protection = Protection.NO_RESCUE) -> None:
         self._fallback = fallback
@@ -246,14 +247,24 @@ class Marks:
         self._release()
         if first:
             self._loaded = {}
-            if self._halves and self._link.rank == 0:
-                log("a step has several updates; a fault between them restarts the job from its checkpoint")
-            self._link.report(trained=True, marked=True)
+            if self._link.rank == 0:
+                self._tell_limits(self.model)
+            self._link.report(trained=True, marked=True, training=self._run.get("training", {}).get("key", ""))
             Protection.SURVIVORS.report()
         if first or self._serial % CHECK_EVERY_STEPS == 0:
             self._compare(self.model)
         if self._progress.due() or step == total:
             self._progress.report(step, total, metrics() if self._link.rank == 0 else {})
+
+    def _tell_limits(self, model: Model) -> None:
+        if self._halves:
+            log("a step has several updates; a fault between them restarts the job from its checkpoint")
+        outside = model.outside(self._optimizers.values()) if _training.current else []
+        if outside and os.environ.get("WORLD_SIZE", "1") != "1":
+            log(
+                f"the optimizer trains {len(outside)} tensors outside the model, such as the head of a loss. DDP does"
+                " not average their gradients, and a fault resets them to one rank's; move them into the model"
+            )
 
     def _compare(self, model: Model) -> None:
         if os.environ.get("WORLD_SIZE", "1") == "1":

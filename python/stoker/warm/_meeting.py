@@ -206,7 +206,8 @@ class Coordinator:
             # Neighbors tend to share a node or a group, and to fail together.
             backup = running[(rank + max(1, self._workers // 2 * ranks)) % len(running)].store
             asked = [*stores.get(rank, ()), source.store]
-            plan = Plan(Action.RUN, "", name, faults, master, source.snapshot, source.store, asked, backup)
+            plan = Plan(Action.RUN, "", name, faults, master, source.snapshot, best.training, source.store)
+            plan.stores, plan.backup = asked, backup
             plans[entry.process] = plan
         self._running = running
         for entry in (*running[:2], running[-1]):

@@ -45,6 +45,7 @@ class Entry:
     refusal: str = ""
     stopping: bool = False
     saved: int = 0
+    training: str = ""  # The key under which the framework saves the training of the snapshot.
 
     def __post_init__(self) -> None:
         self.outcome = Outcome(self.outcome)
@@ -60,6 +61,7 @@ class Plan:
     faults: int = 0
     master: list[Any] = field(default_factory=list)
     snapshot: list[int] = field(default_factory=lambda: [0, 0, 0])
+    training: str = ""
     source: list[Any] = field(default_factory=list)
     stores: list[list[Any]] = field(default_factory=list)  # Those to ask for generators.
     backup: list[Any] = field(default_factory=list)  # The store on another node that gets this rank's generators.

@@ -7,13 +7,14 @@ import copy
 import os
 import time
 from collections import OrderedDict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import Any
 
 import torch
 import torch.distributed as dist
 
 from .._replicas import checksum, named_tensors
+from ..resume._carried import save_outside, trained_outside
 
 _PLAIN = frozenset((int, float, bool, str, bytes, type(None)))
 _SHARDING = {"DTensor", "FlatParameter", "FullyShardedDataParallel", "DeepSpeedEngine", "ZeroRedundancyOptimizer"}
@@ -99,7 +100,8 @@ class Model:
         self._marked_at: Any = None
         self._computed_at: Any = None
         self._waits: list[tuple[Any, Any]] = []
-        self._waited = 0
+        self._waited = self._optimized = 0
+        self._outside: list[Any] = []
         if self._trained:
             # The first parameter's gradient comes last, just before the wait for the other ranks.
             self._trained[0].register_hook(torch.utils.hooks.unserializable_hook(lambda _: self._computed()))
@@ -122,19 +124,31 @@ class Model:
     def buffer_addresses(self) -> set[int]:
         return {buffer.data_ptr() for _, buffer in self._buffers()}
 
-    def state(self, optimizers: list[Any]) -> Callable[[], tuple[Any, list[Any]]]:
-        """Copies what may change before the next update. The result gives the model's and the optimizers' states."""
+    def outside(self, optimizers: Collection[Any]) -> list[Any]:
+        """Looks again only when the optimizers have got further parameters."""
+        count = sum(len(group["params"]) for optimizer in optimizers for group in optimizer.param_groups)
+        if count != self._optimized:
+            self._optimized, self._outside = count, trained_outside(self.modules[0], optimizers)
+        return self._outside
+
+    def state(self, optimizers: list[Any]) -> Callable[[], tuple[Any, list[Any], list[Any]]]:
+        """Copies what may change before the next update.
+
+        The result gives the model's state, the optimizers' states, and what these train outside the model.
+        """
         buffers = {name: buffer.detach().clone() for name, buffer in self._buffers()}
         settings = [[dict(group) for group in optimizer.param_groups] for optimizer in optimizers]
+        trained = save_outside(self.outside(optimizers))
+        outside = [(one, grad if grad is None else grad.clone()) for one, grad in trained]
 
-        def states() -> tuple[Any, list[Any]]:
+        def states() -> tuple[Any, list[Any], list[Any]]:
             weights = self.modules[0].state_dict()
             weights.update({name: buffer for name, buffer in buffers.items() if name in weights})
             whole = [optimizer.state_dict() for optimizer in optimizers]
             for index, state in enumerate(whole):
                 now = state["param_groups"]
                 state["param_groups"] = [old | {"params": now[i]["params"]} for i, old in enumerate(settings[index])]
-            return weights, whole
+            return weights, whole, outside
 
         return states
 

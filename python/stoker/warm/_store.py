@@ -24,19 +24,14 @@ from .. import worker
 from .._errors import StokerError
 from .._ranks import log, worker_folder
 from .._rpc import POLL_SECONDS, Interrupted, Server, call, receive, request
-from ..resume._states import newest_step, rejection
+from . import _checkpoints
+from ._checkpoints import FORMAT, INDEX, RECORDS, STATE, Checkpoint
 
 RECORD_HEADER = struct.Struct("!QI")
 _KEPT_RECORDS = 4
 _KEPT_CHECKPOINTS = 2
-_FORMAT = 1
 _STALL_SECONDS = 40
 _COPY_BYTES = 64 << 20
-_STATE, _RECORDS, _INDEX = "state.pt", "generators.zip", "warm.json"
-
-
-def checkpoint_name(step: int) -> str:
-    return f"warm-step-{step}"
 
 
 class Snapshots:
@@ -121,6 +116,7 @@ class Store:
         with self._lock:
             for rank, kept in self._records.items():
                 self._records[rank] = {one: record for one, record in kept.items() if one <= serial}
+            self._restored = {one: file for one, file in self._restored.items() if one <= serial}
 
     def _listen(self, rank: int) -> Callable[[socket.socket, BinaryIO], None]:
         def read(connection: socket.socket, reader: BinaryIO) -> None:
@@ -173,12 +169,12 @@ class Store:
     def is_saving(self) -> bool:
         return bool(self._saving and self._saving.is_alive())
 
-    def start_save(self, snapshot: list[int], records: dict[str, str]) -> None:
+    def start_save(self, snapshot: list[int], records: dict[str, str], training: str) -> None:
         """Makes a snapshot a checkpoint, in a thread, because the disk may hang."""
         self.await_save()
         if not self.is_saving():
             self._advanced_at = time.monotonic()
-            self._saving = threading.Thread(target=self._save, args=(snapshot, records), daemon=True)
+            self._saving = threading.Thread(target=self._save, args=(snapshot, records, training), daemon=True)
             self._saving.start()
 
     def await_save(self) -> None:
@@ -196,23 +192,21 @@ class Store:
                 os.fsync(new.fileno())  # Otherwise the page cache would hide a slow disk until the end.
                 self._advanced_at = time.monotonic()
 
-    def _save(self, snapshot: list[int], records: dict[str, str]) -> None:
+    def _save(self, snapshot: list[int], records: dict[str, str], training: str) -> None:
         serial, step, _ = snapshot
-        folder = worker.checkpoint_dir() / checkpoint_name(step)
-        new = folder.with_suffix(f".{self.peer[0]}-{os.getpid()}.new")
-        index = {"format": _FORMAT, "serial": serial, "step": step, "ranks": self._size, "job": _job()}
+        new = worker.checkpoint_dir() / f"warm-step-{step}.{self.peer[0]}-{os.getpid()}.new"
         try:
             new.mkdir(parents=True, exist_ok=True)
-            folder.mkdir(exist_ok=True)
             try:
-                os.link(self.snapshots.path(snapshot), new / _STATE)
+                os.link(self.snapshots.path(snapshot), new / STATE)
             except OSError:
-                self._copy(self.snapshots.path(snapshot), new / _STATE)
-            (new / _INDEX).write_text(json.dumps(index))
-            with zipfile.ZipFile(new / _RECORDS, "w") as file:
+                self._copy(self.snapshots.path(snapshot), new / STATE)
+            with zipfile.ZipFile(new / RECORDS, "w") as file:
                 for rank, record in records.items():
                     file.writestr(rank, bytes.fromhex(record))
-            for name in (_STATE, _RECORDS, _INDEX):
+            (new / INDEX).write_text(json.dumps(_checkpoints.index(serial, step, self._size, training)))
+            folder = _checkpoints.new_folder(step)
+            for name in (STATE, RECORDS, INDEX):
                 (new / name).replace(folder / name)
             worker.saved(step, folder)
             self._saved += [folder] if folder not in self._saved else []
@@ -224,35 +218,17 @@ class Store:
         if len(self._saved) > _KEPT_CHECKPOINTS:
             shutil.rmtree(self._saved.pop(0), ignore_errors=True)
 
-    def restore(self, folder: Path) -> bool:
-        """Takes a checkpoint as the snapshot. Returns False for one that the script has saved itself."""
-        if not (folder / _INDEX).is_file():
-            return False
-        index = json.loads((folder / _INDEX).read_bytes())
-        if rejection(checkpoint_name(index["step"])).exists():
-            return self._restore_older()
-        if newest_step() > index["step"] and worker.gang().world_size == 1:
-            return True
-        if (index["format"], index["ranks"]) != (_FORMAT, self._size):
+    def restore(self, checkpoint: Checkpoint) -> None:
+        """Takes a checkpoint as the snapshot."""
+        folder, index = checkpoint.folder, checkpoint.index
+        if (index["format"], index["ranks"]) != (FORMAT, self._size):
             raise StokerError(
-                f"{folder}: expected format {_FORMAT} and {self._size} ranks, found {index['format']} and"
+                f"{folder}: expected format {FORMAT} and {self._size} ranks, found {index['format']} and"
                 f" {index['ranks']}; continue with the release and the size that saved it"
             )
-        self._restored[index["serial"]] = folder / _RECORDS
-        state = (folder / _STATE).absolute()
+        self._restored[index["serial"]] = folder / RECORDS
+        state = (folder / STATE).absolute()
         self.snapshots.add([index["serial"], index["step"]], lambda path: path.symlink_to(state), lambda: None)
-        return True
-
-    def _restore_older(self) -> bool:
-        """Takes no snapshot if the framework's own state is newer."""
-        indexes = [json.loads(file.read_bytes()) for file in worker.checkpoint_dir().glob(f"warm-step-*/{_INDEX}")]
-        steps = [one["step"] for one in indexes if one.get("job") == _job()]
-        step = max((one for one in steps if not rejection(checkpoint_name(one)).exists()), default=0)
-        return step <= newest_step() or self.restore(worker.checkpoint_dir() / checkpoint_name(step))
-
-
-def _job() -> str:
-    return os.environ.get("STOKER_JOB_ID", "")
 
 
 def deadline(seconds: float) -> Callable[[], None]:

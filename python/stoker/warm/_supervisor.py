@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable
 from dataclasses import asdict, replace
 from functools import partial
+from pathlib import Path
 from typing import Any, NoReturn
 
 from .. import _hang, worker
@@ -19,6 +20,7 @@ from .._errors import StokerError
 from .._ranks import log, ranks_of_worker
 from .._rendezvous import peers
 from .._rpc import POLL_SECONDS, Interrupted, Server, call
+from . import _checkpoints
 from ._child import CONTINUE, EXIT, REFUSE, SAVE, Child
 from ._link import SupervisorLink
 from ._meeting import Coordinator, Membership, attempt_key, digest, has_ended
@@ -52,15 +54,22 @@ class Supervisor:
             handlers = {name: getattr(coordinator, name) for name in ("join", "watch", "end", "compare")}
             self._sockets.append(Server(own.address, own.port, self._key, handlers).listener)
         self._entry = Entry(own.member * ranks + self._index, self._store.peer, needs_state=own.replaces >= 0)
-        if (path := worker.resume_from()) and self._store.restore(path):
-            os.environ["STOKER_RESUME_FROM"] = ""
-            self._entry.saved = self._store.snapshots.newest()[0]
+        if path := worker.resume_from():
+            self._restore(path, joins_others=own.replaces >= 0 and len(self._now.members) > 1)
         self._child: Child | None = None
         self._everyone: list[list[Any]] = []
         self._saved_at, self._noticed_at = time.monotonic(), 0.0
         self._signals: list[int] = []
         for number in (signal.SIGTERM, signal.SIGABRT, signal.SIGUSR1):
             signal.signal(number, lambda number, _: self._signals.append(number))
+
+    def _restore(self, reported: Path, joins_others: bool) -> None:
+        """A replacement gets the state from the others, who may have continued from the framework's."""
+        if _checkpoints.is_checkpoint(reported):
+            os.environ["STOKER_RESUME_FROM"] = ""
+        if not joins_others and (checkpoint := _checkpoints.newest(reported)):
+            self._store.restore(checkpoint)
+            self._entry.saved, self._entry.training = self._store.snapshots.newest()[0], checkpoint.training
 
     def run(self) -> Rank:
         """Returns only in a child, so that the script ends as it would in an interpreter of its own."""
@@ -132,7 +141,7 @@ class Supervisor:
         snapshot = self._store.snapshots.newest()
         if snapshot[0] > self._entry.saved and not self._entry.refusal:
             if self._everyone:
-                self._store.start_save(snapshot, self._store.records(self._everyone, snapshot[0]))
+                self._start_save(snapshot, self._store.records(self._everyone, snapshot[0]))
                 self._store.await_save()
             time.sleep(_LINGER_SECONDS)
 
@@ -153,7 +162,7 @@ class Supervisor:
     def _save_waiting(self, plan: Plan) -> None:
         snapshot = self._entry.snapshot
         worker.should_save()
-        self._store.start_save(snapshot, self._store.records(plan.everyone, snapshot[0]))
+        self._start_save(snapshot, self._store.records(plan.everyone, snapshot[0]))
         self._store.await_save()
         self._entry.saved, self._saved_at = snapshot[0], time.monotonic()
 
@@ -163,6 +172,7 @@ class Supervisor:
         first, entry.round, entry.round_view = not entry.round, plan.round, digest(self._trainers)
         entry.began, entry.faults, self._everyone = plan.snapshot[0], plan.faults, plan.everyone
         entry.needs_state = bool(entry.began or worker.resume_from())
+        entry.training, entry.saved = plan.training, entry.saved if entry.began else 0
         self._store.forget_after(entry.began)
         try:
             self._store.fetch(plan.source, plan.snapshot, partial(self._check_members, plan))
@@ -226,7 +236,10 @@ class Supervisor:
             worker.refuse(problem)
             return
         self._store.snapshots.discard(snapshot[0] - 1)
-        self._store.start_save(snapshot, records)
+        self._start_save(snapshot, records)
+
+    def _start_save(self, snapshot: list[int], records: dict[str, str]) -> None:
+        self._store.start_save(snapshot, records, self._entry.training)
 
     def _end(self, child: Child) -> Outcome:
         """Lets the child write its state, and returns how its script ended."""
@@ -249,6 +262,7 @@ class Supervisor:
         self._entry.needs_state |= "trained" in child.reports
         self._entry.refusal = child.reports.get("refusal", "")
         self._store.await_save()
+        self._discard_outdated_snapshot()
         if not died or failed:
             return Outcome.FAILED if failed else Outcome.STOPPED
         # Gloo's threads may abort an interpreter that is exiting.
@@ -259,7 +273,15 @@ class Supervisor:
         log(f"the script of rank {self._rank} was ended by signal {-child.code}")
         return Outcome.KILLED
 
+    def _discard_outdated_snapshot(self) -> None:
+        """A killed rank has written none, so the framework may have a newer state. The next round can take that."""
+        serial, step, _ = self._store.snapshots.newest()
+        if state := _checkpoints.saved_after(step, self._entry.training):
+            self._store.snapshots.discard(serial)
+            self._entry.needs_state = bool(state.problem()) or _checkpoints.is_of_script(worker.resume_from())
+
     def _keep_records(self, child: Child) -> None:
+        self._entry.training = child.reports.get("training", self._entry.training)
         for serial, record in child.reports.pop("records", {}).items():
             self._store.keep(self._rank, int(serial), bytes.fromhex(record))
 
@@ -305,6 +327,7 @@ class Supervisor:
             while child.code is None and "paused" not in child.reports:
                 child.poll(POLL_SECONDS)
             self._keep_records(child)
+            self._discard_outdated_snapshot()
         self._save_last()
 
     def _unchanged(self, also: Callable[[], None]) -> Callable[[], None]:
@@ -332,6 +355,8 @@ class Supervisor:
         if self._child:
             self._child.kill()
         self._store.await_save()
+        if not code and self._entry.outcome is Outcome.DONE and self._entry.training and self._index == 0:
+            _checkpoints.remove_outdated()
         if self._now.host.member == self._now.gang.member:
             time.sleep(0.2)  # The coordinator's last replies are still being sent.
         sys.stdout.flush()

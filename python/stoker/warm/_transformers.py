@@ -11,7 +11,7 @@ from torch.utils.data import IterableDataset
 from .._errors import StokerError
 from .._ranks import log
 from .._replicas import load_optimizer
-from ..resume._carried import Carried
+from ..resume._carried import Carried, load_outside, trained_outside
 from ._hooks import missing
 from ._marks import Marks
 from ._model import copy_containers, numbers
@@ -121,11 +121,12 @@ class _Adapter:
         }
 
         def whole() -> dict[str, Any]:
-            weights, (optimizer,) = tensors()
+            weights, (optimizer,), outside = tensors()
             others = self._carried.modules()
             fields = {name: value for name, value in vars(state).items() if name not in _OF_PROCESS}
             fields["log_history"] = state.log_history[:logged]
-            return small | {"model": weights, "optimizer": optimizer, "trainer": fields, "others": others}
+            large = {"model": weights, "optimizer": optimizer, "others": others, "outside": outside}
+            return small | large | {"trainer": fields}
 
         def metrics() -> dict[str, float]:
             return {"loss": float(trainer._tr_loss) / max(1, state.global_step - trainer._globalstep_last_logged)}
@@ -176,6 +177,7 @@ class _Adapter:
         if absent := trainer.model.load_state_dict(saved["model"], strict=False).missing_keys:
             raise StokerError(f"the state lacks {absent[0]}")
         self._carried.load(saved.get("counters", {}), saved.get("others", {}))
+        load_outside(trained_outside(trainer.model, [trainer.optimizer]), saved.get("outside", []))
         self._marks.restore_flags(trainer.model)
         load_optimizer(trainer.optimizer, saved["optimizer"])
         for index, part in enumerate(self._stateful()):
@@ -186,6 +188,9 @@ class _Adapter:
         vars(trainer.control).update(saved["control"])
         self._marks.tell_lost(saved["numbers"], numbers([trainer, *self._callbacks()]))
         trainer._tr_loss.copy_(saved["loss"])
+        if trainer.args.world_size > 1 and trainer.args.process_index == 0:
+            # Reading each rank's sum in every step would make it wait for its GPU.
+            log("the losses since the last log line are one rank's: the next line and train_loss may differ a little")
         self._marks.generators.restore()
 
     def _finalize(self, original: Any, *arguments: Any, **options: Any) -> Any:

@@ -37,6 +37,11 @@ def reach(point):
         if fault == "notice":
             with open(os.environ["STOKER_NOTICE_FILE"], "w") as notice:
                 return json.dump({"action": "checkpoint-and-exit"}, notice)
+        if fault == "wait":
+            open("waiting", "w").close()
+            while os.path.exists("waiting"):
+                time.sleep(0.01)
+            return None
         if fault == "hang":
             time.sleep(3600)
         os.kill(os.getppid() if fault == "worker" else os.getpid(), signal.SIGKILL)

@@ -1,4 +1,4 @@
-"""Trainings whose optimizer also trains a head outside the model. FRAMEWORK, COUNT and TARGET choose what runs."""
+"""Trainings whose optimizer also trains a head outside the model. Variables choose what runs."""
 
 import os
 import shutil
@@ -9,6 +9,7 @@ import torch
 from transformers import Trainer, TrainingArguments
 
 TARGET = float(os.environ.get("TARGET", 1))
+FIRST, STEPS = int(os.environ.get("FIRST", 0)), int(os.environ.get("STEPS", 12))
 
 
 def loss_of(net, x, step):
@@ -33,21 +34,25 @@ class Module(lightning.LightningModule):
         return torch.optim.SGD([*self.parameters(), *head.parameters()], 0.05)
 
 
-fields = {}
-for number in range(int(os.environ.get("COUNT", 1))):
+fields, ranks = {}, int(os.environ["WORLD_SIZE"])
+for number in range(FIRST, FIRST + int(os.environ.get("COUNT", 1))):
     probe.seed(number)
     head, rows = torch.nn.Linear(4, 1), torch.randn(32, 4)
     if os.environ["FRAMEWORK"] == "lightning":
         net, saver = Module(), lightning.pytorch.callbacks.ModelCheckpoint("output", every_n_train_steps=4)
-        trainer = lightning.Trainer(max_steps=12, logger=False, enable_progress_bar=False, callbacks=[saver])
+        gang = {"strategy": "ddp", "num_nodes": ranks} if ranks > 1 else {}
+        trainer = lightning.Trainer(max_steps=STEPS, logger=False, enable_progress_bar=False, callbacks=[saver], **gang)
         trainer.fit(net, torch.utils.data.DataLoader(rows))
     else:
-        options = {"max_steps": 12, "save_steps": 4, "logging_steps": 3, "per_device_train_batch_size": 2}
+        options = {"max_steps": STEPS, "save_steps": 4, "logging_steps": 3, "per_device_train_batch_size": 2}
+        options["ddp_backend"] = "gloo" if ranks > 1 else None
         arguments = TrainingArguments("output", use_cpu=True, disable_tqdm=True, report_to="none", **options)
         net = Net(4, 4)
         optimizer = torch.optim.SGD([*net.parameters(), *head.parameters()], 0.05)
         trainer = Trainer(net, arguments, train_dataset=[{"x": row} for row in rows], optimizers=(optimizer, None))
         fields["mean"] = round(trainer.train().training_loss, 5)
         fields["losses"] = [round(one["loss"], 3) for one in trainer.state.log_history if "loss" in one]
+    if ranks > 1:
+        torch.distributed.barrier()
     shutil.rmtree("output", ignore_errors=True)
 probe.end(torch.nn.ModuleList([net, head]), **fields)
