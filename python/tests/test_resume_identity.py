@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from importlib.util import find_spec
 from pathlib import Path
@@ -14,7 +15,7 @@ import warm_gangs  # noqa: F401 (skips without the frameworks)
 
 # isort: split
 import torch
-from stoker.resume import _selection, _states
+from stoker.resume import _caller, _selection, _states
 from stoker.resume._fingerprints import Data, place
 from stoker.resume._identity import Record
 from torch.utils.data import DataLoader, Subset, TensorDataset, random_split
@@ -76,6 +77,10 @@ class SelectionTest(unittest.TestCase):
         self.folder = self.enterContext(tempfile.TemporaryDirectory())
         self.addCleanup(_selection.begun.clear)
         self.enterContext(mock.patch.dict(os.environ, STOKER_CHECKPOINT_DIR=self.folder, STOKER_TMPDIR=self.folder))
+        # With these, a script that uses `map` would need no other feature.
+        self.without_arguments = mock.patch.object(_caller, "_arguments", lambda _: [])
+        self.without_arguments.start()
+        self.addCleanup(self.without_arguments.stop)
         self.restart()
 
     def restart(self):
@@ -93,12 +98,14 @@ class SelectionTest(unittest.TestCase):
 
     def starts(self, script, *starts):
         """Returns the keys of each start's trainings, by their names."""
+        left = list(starts)
 
-        def start(names):
+        def start():
             self.restart()
+            names = left.pop(0)
             return dict(zip(names, script(names), strict=True))
 
-        return list(map(start, starts))  # The variable of a loop would tell the trainings apart.
+        return [start() for _ in [None] * len(starts)]  # A variable that changes would tell the trainings apart.
 
     def test_each_feature_keeps_trainings_apart_when_they_are_skipped_and_reordered(self):
         def by_loop(names):
@@ -117,6 +124,32 @@ class SelectionTest(unittest.TestCase):
             first, second = self.starts(script, [1, 2, 3], [4, 3, 2])
             self.assertEqual(len({*first.values(), *second.values()}), 4, script)
             self.assertEqual((second[2], second[3]), (first[2], first[3]), script)
+
+    def test_a_while_loop_and_a_mapped_function_keep_trainings_apart(self):
+        def by_while(names):
+            left, keys = list(names), []
+            while left:
+                _hidden = left.pop(0)
+                _began = time.monotonic()
+                keys.append(self.train(finished=False))
+            return keys
+
+        def by_map(names):
+            return list(map(lambda _hidden: self.train(finished=False), names))
+
+        self.without_arguments.stop()
+        for script in (by_while, by_map):
+            first, second = self.starts(script, [1], [2, 1])
+            self.assertNotEqual(second[2], first[1], script)
+            self.assertEqual(second[1], first[1], script)
+
+    def test_a_finished_training_is_not_taken_for_a_call_with_other_arguments(self):
+        def fold(_hidden):
+            return self.train()
+
+        self.without_arguments.stop()
+        first, second, third = self.starts(lambda names: [fold(*names)], [1], [2], [1])
+        self.assertEqual((second[2] == first[1], third[1] == first[1]), (False, True))
 
     def test_trainings_that_nothing_tells_apart_start_anew(self):
         def twins(names):

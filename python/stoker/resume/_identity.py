@@ -23,7 +23,7 @@ DEFINING = {
 }
 # `details` are attributes that may follow the start, and the order of a random split. `position` counts the
 # trainings of one start.
-_TIE_BREAKERS = ("details", "weights", "path", "calls", "lines")
+_TIE_BREAKERS = ("details", "weights", "path", "arguments", "calls", "lines")
 
 Features = dict[str, str]
 
@@ -60,6 +60,8 @@ class Record:
         # A finished state would skip a training, so it needs more evidence.
         if self.finished and not self.has(own, "calls"):
             return ["place in the script"]
+        if not self.has(own, "arguments") and (self.finished or not self.has(own, "position")):
+            return ["arguments"]
         interrupted_here = not self.finished and self.has(own, "position") and self.has(own, "calls")
         return [] if self.has(own, "details") or interrupted_here else ["attributes or random split"]
 

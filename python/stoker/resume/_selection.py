@@ -137,6 +137,7 @@ def _features(training: Description, position: int) -> Features:
         "details": [training.details, data.order],
         "weights": training.model is not None and fingerprint(training.model),
         "path": [os.path.abspath(str(one)) for one in training.folders],
+        "arguments": caller.arguments,
         "calls": caller.calls,
         "lines": caller.lines,
         "position": position,

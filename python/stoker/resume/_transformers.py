@@ -108,7 +108,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         if training.state:
             trainer.args.eval_on_start = False
         trainer.add_callback(self)
-        wrappers = {"get_batch_samples": self._batches, "save_model": self._save_model, "_save_checkpoint": self._save}
+        wrappers = {"get_batch_samples": self._batches, "save_model": self._save_model, "_save_checkpoint": self._keep}
         wrappers["_maybe_log_save_evaluate"] = self._add_earlier_loss
         self._wrapped = {name: vars(trainer).get(name) for name in wrappers if hasattr(trainer, name)}
         for name in self._wrapped:
@@ -252,11 +252,14 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         if control.should_training_stop:  # Otherwise a fault in the rest of the script would repeat the training.
             wanted = not (self._in_epoch or self._finished or self._has_end)
         if wanted and not control.should_save and not control.should_evaluate:
-            self._folder, self._best = self._training.new_folder(state.global_step), state.best_model_checkpoint
-            values = {"output_dir": str(self._folder), "save_only_model": False, "push_to_hub": False}
-            self._replaced = {name: getattr(args, name) for name in values}
-            vars(args).update(values)
+            self._begin_request(args, state)
             control.should_save = True
+
+    def _begin_request(self, args: Any, state: Any) -> None:
+        self._folder, self._best = self._training.new_folder(state.global_step), state.best_model_checkpoint
+        values = {"output_dir": str(self._folder), "save_only_model": False, "push_to_hub": False}
+        self._replaced = {name: getattr(args, name) for name in values}
+        vars(args).update(values)
 
     def _end_request(self) -> None:
         vars(self._trainer.args).update(self._replaced)
@@ -265,6 +268,16 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
     def _save(self, original: Any, *arguments: Any, **options: Any) -> Any:
         with self._training.requested_save() if self._folder else contextlib.nullcontext():
             return original(*arguments, **options)
+
+    def _keep(self, original: Any, *arguments: Any, **options: Any) -> None:
+        """`save_total_limit` deletes a save at once if an earlier training has left a higher step in the folder."""
+        self._save(original, *arguments, **options)
+        args, state = self._trainer.args, self._trainer.state
+        if args.save_total_limit and not args.save_only_model and not self._folder:
+            index = Path(args.output_dir, f"checkpoint-{state.global_step}", "trainer_state.json")
+            if _training.from_first_rank(not index.exists()):
+                self._begin_request(args, state)
+                self._save(original, *arguments, **options)
 
     def _save_model(self, original: Any, *arguments: Any, **options: Any) -> Any:
         """A checkpoint begins with this call. An error must end here, because the ranks may meet just after it."""
