@@ -24,7 +24,7 @@ SCRIPTS = Path(__file__).resolve().with_name("scripts")
 
 class WarmGangTest(GangTest):
     def launch(self, script, workers=2, ranks=1, plain=False, **variables):
-        self.script, self.plain = SCRIPTS / f"with_{script}.py", plain
+        self.script, self.plain = script if isinstance(script, Path) else SCRIPTS / f"with_{script}.py", plain
         self.peers.clear()
         self.fields["minWorkers"] = workers
         sizes = {"STOKER_WORLD_SIZE": workers, "WORLD_SIZE": workers * ranks, "LOCAL_WORLD_SIZE": ranks}
@@ -39,7 +39,7 @@ class WarmGangTest(GangTest):
         os.chdir(self.folder)
         for stream in (1, 2):
             os.dup2(os.open(f"{member}.log", os.O_WRONLY | os.O_APPEND | os.O_CREAT), stream)
-        sys.argv[1:], sys.path[:0] = [str(self.script)], [str(SCRIPTS)]
+        sys.argv[1:], sys.path[:0] = [str(self.script)], [str(self.script.parent), str(SCRIPTS)]
         lightning.__version__ = variables.get("VERSION", lightning.__version__)
         lightning.pytorch.__version__ = lightning.__version__
         self.prepare()
@@ -54,9 +54,9 @@ class WarmGangTest(GangTest):
     def fault(self, point, rank, kind):
         (self.folder / f"fault-{point}-{rank}").write_text(kind)
 
-    def events(self, kind):
+    def events(self, *kinds):
         lines = (self.folder / "events").read_text().split("\n")[:-1] if (self.folder / "events").exists() else []
-        return [event for event in map(json.loads, lines) if event["kind"] == kind]
+        return [event for event in map(json.loads, lines) if event["kind"] in kinds]
 
     def reaches(self, step):
         self.until(lambda: any(event["step"] >= step for event in self.events("batch")))
@@ -104,9 +104,12 @@ class WarmGangTest(GangTest):
         self.launch(script, **options)
         self.assertEqual(self.result(), expected)
 
-    def checkpoint(self, *members):
+    def checkpoint(self, *members, newest=False):
+        """Returns the reported one with the highest step, or else the one that was written last."""
         lines = [line for member in members for line in self.read(member, "notify").splitlines()]
         reports = [line.split() for line in reversed(lines) if line.startswith("checkpoint --step")]
+        if newest:
+            return max((words[-1] for words in reports if os.path.exists(words[-1])), key=os.path.getmtime, default="")
         return max(reports, key=lambda words: int(words[2]), default=[""])[-1]
 
     def gives_up(self, script, step, text, **variables):

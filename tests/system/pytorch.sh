@@ -7,6 +7,7 @@
 # piece: protocol 180s shared failover_protocol
 # piece: warm 240s shared failover_warm
 # piece: resume 200s shared failover_resume
+# piece: generated 90s shared failover_generated
 # piece: transformers-4 120s shared failover_resume_4
 # piece: trackers 120s shared failover_trackers
 # piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
@@ -174,10 +175,11 @@ unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discove
 failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
 failover_warm() { unit_tests 'test_warm*.py'; }
 failover_resume() { unit_tests 'test_resume*.py'; }
+failover_generated() { unit_tests test_generated.py; }
 failover_trackers() { PATH=$trackers/bin:$PATH unit_tests test_resume.py -k trackers; }
 failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 
-(($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume \
+(($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume failover_generated \
   failover_protocol failover_warm failover_rescue failover_rescue_frameworks \
   failover_replacement failover_cases failover_faults lightning_default_launcher \
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
