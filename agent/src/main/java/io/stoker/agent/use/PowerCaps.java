@@ -169,7 +169,7 @@ public final class PowerCaps {
                             Optional.of("the driver's minimum is %d W".formatted(wanted / 1_000))
                                     .filter(_ -> wanted > stated));
         } catch (IOException full) {
-            return Optional.of(full.getMessage());
+            return Optional.of(String.valueOf(full.getMessage()));
         }
     }
 

@@ -87,6 +87,8 @@ class OperatorDecisionsTest {
         post(ada, "jobs", "{'run':'x','gpus':1,'array':'1-2'}");
         door.server.cluster.untilRunning(2);
         post(operator, "jobs/1/hold", "{}");
+        // Otherwise the task could start again before it is held.
+        assertThat(post(operator, "nodes/n1/drain", "{}")).isEqualTo(200);
         door.server.cluster.ask(at -> new Command.RequeueJob(at, 2, "stoker", ""));
         door.server.cluster.ask(at -> new Command.HoldJob(at, 2, AutomaticHold.OVERRUN));
 
