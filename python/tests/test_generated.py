@@ -8,7 +8,7 @@ from collections import Counter
 from script_generator import Script
 from warm_gangs import WarmGangTest
 
-SEEDS = range(int(os.environ.get("FIRST_SEED", 0)), int(os.environ.get("SEEDS", 12)))
+SEEDS = range(int(os.environ.get("FIRST_SEED", 0)), int(os.environ.get("SEEDS", 24)))
 MAX_ATTEMPTS = 8
 
 

@@ -5,9 +5,9 @@
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 # piece: protocol 180s shared failover_protocol
-# piece: warm 240s shared failover_warm
+# piece: warm 280s shared failover_warm
 # piece: resume 200s shared failover_resume
-# piece: generated 90s shared failover_generated
+# piece: generated 100s shared failover_generated
 # piece: transformers-4 120s shared failover_resume_4
 # piece: trackers 120s shared failover_trackers
 # piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
