@@ -28,8 +28,8 @@ public final class PythonPackage {
                     _imports _random_states resume/__init__ resume/_carried resume/_lightning resume/_lightning_run
                     resume/_trackers resume/_caller resume/_fingerprints resume/_identity resume/_selection
                     resume/_loaders resume/_protection resume/_states resume/_training resume/_transformers
-                    warm/_hooks warm/_checkpoints warm/_child warm/_generators warm/_lightning warm/_link warm/_marks warm/_meeting
-                    warm/_messages warm/_model warm/_rank warm/_rounds warm/_script warm/_store
+                    warm/_hooks warm/_checkpoints warm/_child warm/_generators warm/_lightning warm/_link
+                    warm/_marks warm/_meeting warm/_messages warm/_model warm/_rank warm/_rounds warm/_script warm/_store
                     warm/_supervisor warm/_transformers warm/__main__ warm/__init__ __init__
                     """
                             .split("\\s+"));
