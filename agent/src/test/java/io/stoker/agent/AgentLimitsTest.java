@@ -1,11 +1,5 @@
 package io.stoker.agent;
 
-import io.stoker.model.feature.SetupCommand;
-import java.util.TreeMap;
-import java.util.Map;
-import io.stoker.model.OutputRules;
-import io.stoker.model.LaunchRulesBuilder;
-import io.stoker.model.LaunchRules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,11 +8,17 @@ import io.stoker.agent.sandbox.Confinement;
 import io.stoker.model.Cause;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.LaunchRulesBuilder;
+import io.stoker.model.OutputRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.protocol.proto.WorkerExited;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,13 +3,13 @@ package io.stoker.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.stoker.model.edge.FileTree;
 import io.grpc.ManagedChannel;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.sbatch.SlurmScript;

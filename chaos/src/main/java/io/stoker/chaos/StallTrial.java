@@ -1,7 +1,5 @@
 package io.stoker.chaos;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.stoker.chaos.Happening.Kind;
 import io.stoker.chaos.world.Timeline;
 import io.stoker.model.AttemptImage;
@@ -26,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -85,7 +84,8 @@ final class StallTrial {
                         .withRetries(RetryRules.NONE);
         int value = number - 3 * nodes(seed) + 2;
         if (round >= 2 && value <= BAD_VALUES) {
-            return job.withEnvironment(new TreeMap<>(Map.of(VALUE, Integer.toString(value))))
+            return job.withEnvironment(
+                            new TreeMap<>(Collections.singletonMap(VALUE, Integer.toString(value))))
                     .withTime(new TimeRules(0, 0, 0, value > 0 ? 1_000 : CALM_MILLIS));
         }
         return round == 1 ? LostAfter.with(job, 0) : job;

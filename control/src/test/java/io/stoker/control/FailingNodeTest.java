@@ -1,14 +1,11 @@
 package io.stoker.control;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.TreeMap;
-import io.stoker.model.Draws;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
+import io.stoker.model.Draws;
 import io.stoker.model.Event;
 import io.stoker.model.ExitCodes;
 import io.stoker.model.FeatureLevel;
@@ -27,8 +24,11 @@ import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailingNodeTest {
     private static final JobSpec JOB =

@@ -3,14 +3,6 @@ package io.stoker.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.stoker.model.QueueSpec;
-import io.stoker.model.QueueSpecBuilder;
-import io.stoker.model.PreemptionRules;
-import io.stoker.model.feature.NoRequeue;
-import java.util.Map;
-import java.util.TreeMap;
 import io.stoker.control.health.NodeRisk;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
@@ -22,14 +14,22 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.PreemptionRules;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueSpecBuilder;
 import io.stoker.model.StopRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.health.Finding;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Failure risk: what it follows from, how it is scored, and what the leader does about it.
 class FailureRiskTest {

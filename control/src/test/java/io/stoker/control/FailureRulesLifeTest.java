@@ -1,7 +1,5 @@
 package io.stoker.control;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
@@ -22,6 +20,8 @@ import io.stoker.model.WorkerExit;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What becomes of jobs that fail, by their own rules.
 class FailureRulesLifeTest {

@@ -2,7 +2,6 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.model.JobState;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.size.UseProfile;
 import io.stoker.control.state.StateRestorer;
@@ -11,6 +10,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;

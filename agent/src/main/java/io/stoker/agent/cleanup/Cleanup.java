@@ -1,7 +1,5 @@
 package io.stoker.agent.cleanup;
 
-import java.util.IdentityHashMap;
-import java.util.Collections;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.Trees;
 import io.stoker.model.edge.ClockSteps;
@@ -15,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

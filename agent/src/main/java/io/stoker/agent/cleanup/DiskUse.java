@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the blocks that deleting folders would free. A file with hard links counts once, and
-/// not at all if one of its links lies outside these folders. Neither does what cannot be read,
-/// or is mounted there.
+/// not at all if one of its links lies outside these folders. Neither does what cannot be read, or
+/// is mounted there.
 public final class DiskUse {
     private final Map<Id, Linked> linked = new HashMap<>();
 

@@ -1,8 +1,8 @@
 package io.stoker.agent.container;
 
+import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.edge.Eviction.Kind;
-import io.stoker.agent.cleanup.Cleanup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

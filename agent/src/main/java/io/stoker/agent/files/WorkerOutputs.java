@@ -1,6 +1,5 @@
 package io.stoker.agent.files;
 
-import java.util.stream.Stream;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Enclosure;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Sends what a running or ended worker has made, read with its user's rights.
 ///

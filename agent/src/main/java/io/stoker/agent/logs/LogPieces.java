@@ -1,7 +1,7 @@
 package io.stoker.agent.logs;
 
-import io.stoker.agent.cleanup.Deletions;
 import com.google.protobuf.ByteString;
+import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.protocol.proto.LogChunk;
 import io.stoker.protocol.proto.ReadLog;

@@ -1,11 +1,11 @@
 package io.stoker.agent.process;
 
-import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
+import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.StartMarker;

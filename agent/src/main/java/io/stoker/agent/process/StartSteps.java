@@ -1,9 +1,9 @@
 package io.stoker.agent.process;
 
-import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.container.RootlessContainer;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

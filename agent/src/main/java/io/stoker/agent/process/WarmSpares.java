@@ -1,12 +1,12 @@
 package io.stoker.agent.process;
 
-import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.ShortTmp;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import java.io.IOException;

@@ -1,15 +1,14 @@
 package io.stoker.agent.setup;
 
-import java.util.Set;
-import io.stoker.agent.os.DiskSpace;
-import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.launch.JobShell;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.SetupCommand;
 import java.io.File;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

@@ -1,11 +1,5 @@
 package io.stoker.agent.setup;
 
-import java.nio.file.InvalidPathException;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.HashSet;
-import java.util.Set;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ContentHash;
 import io.stoker.model.JobSpec;
@@ -14,15 +8,21 @@ import io.stoker.model.files.JobFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Hashes what decides the result of a `setup`: its user, image and command, the project's
 /// manifests and lock files, and the variables and files that the command names, directly or in a

@@ -1,7 +1,5 @@
 package io.stoker.agent.store;
 
-import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ChunkSizes;
@@ -28,7 +26,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The checkpoints that this node keeps. A checkpoint is either whole here or not there: its
 /// manifest is written last, and names everything by its hash. Safe for use by several threads.

@@ -1,7 +1,7 @@
 package io.stoker.agent.workdir;
 
-import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.account.UserFiles;
+import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.notify.Places;
 import io.stoker.model.JobSpec;

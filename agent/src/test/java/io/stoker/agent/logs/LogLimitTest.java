@@ -3,8 +3,8 @@ package io.stoker.agent.logs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.stoker.agent.os.Inode;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.Inode;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.ReadLines;
 import java.io.IOException;

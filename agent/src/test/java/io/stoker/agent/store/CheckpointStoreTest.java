@@ -3,7 +3,6 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Arrays;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ChunkSizes;
 import io.stoker.agent.store.disk.ChangedMeanwhileException;
@@ -24,6 +23,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;

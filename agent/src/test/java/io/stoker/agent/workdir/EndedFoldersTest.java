@@ -2,8 +2,8 @@ package io.stoker.agent.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.model.JobSpec;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.JobSpec;
 import io.stoker.protocol.proto.EndedJob;
 import java.io.IOException;
 import java.nio.file.Files;

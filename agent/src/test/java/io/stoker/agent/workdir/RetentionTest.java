@@ -2,18 +2,18 @@ package io.stoker.agent.workdir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.cleanup.Deletions;
+import io.stoker.agent.logs.LogLineReads;
+import io.stoker.agent.logs.LogSpace;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.protocol.proto.ReadLines;
-import io.stoker.agent.logs.LogLineReads;
-import io.stoker.agent.cleanup.Deletions;
-import java.io.RandomAccessFile;
-import org.junit.jupiter.api.BeforeEach;
-import io.stoker.agent.os.DiskSpace;
-import io.stoker.agent.logs.LogSpace;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

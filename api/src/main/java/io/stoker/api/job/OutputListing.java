@@ -1,7 +1,7 @@
 package io.stoker.api.job;
 
-import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import io.stoker.api.schema.Values;
 import java.util.List;

@@ -1,20 +1,20 @@
 package io.stoker.chaos.check;
 
-import io.stoker.model.JobKind;
-import io.stoker.model.ReplicaTemplate;
-import io.stoker.model.feature.IdleRule;
-import io.stoker.model.feature.OperatorSetting;
-import java.util.stream.Stream;
 import io.stoker.chaos.Violation;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.WaitingCounts;
 import io.stoker.model.Event;
+import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PodEvent;
 import io.stoker.model.QueueAdmission;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.User;
+import io.stoker.model.feature.IdleRule;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.model.feature.OperatorSetting;
+import java.util.stream.Stream;
 
 /// No job enters a queue against its rules, and no change takes a job beyond them.
 final class AdmissionCheck implements Check {

@@ -2,8 +2,6 @@ package io.stoker.chaos.feature;
 
 import static io.stoker.chaos.feature.Client.BY;
 
-import io.stoker.model.feature.JobFeature;
-import io.stoker.model.feature.ReservedNames;
 import io.stoker.chaos.Violation;
 import io.stoker.chaos.check.Check;
 import io.stoker.chaos.oracle.Capacity;
@@ -34,6 +32,8 @@ import io.stoker.model.ServiceSpec;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.WorkerState;
 import io.stoker.model.Workflow;
+import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.ReservedNames;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.jobfile.JobFile;

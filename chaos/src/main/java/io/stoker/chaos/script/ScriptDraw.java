@@ -1,11 +1,11 @@
 package io.stoker.chaos.script;
 
-import io.stoker.model.feature.ReservedNames;
-import java.util.stream.Collectors;
 import io.stoker.model.FaultKind;
+import io.stoker.model.feature.ReservedNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Draws a whole script: the experiment, then what users, operators and machines do.

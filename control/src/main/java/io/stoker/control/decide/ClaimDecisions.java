@@ -1,6 +1,5 @@
 package io.stoker.control.decide;
 
-import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.kubernetes.PodSizes;
 import io.stoker.control.node.NodeSum;
 import io.stoker.control.state.Attempt;
@@ -22,6 +21,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
 import io.stoker.model.Rejection;
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.feature.QueueTiers;

@@ -1,9 +1,5 @@
 package io.stoker.control.decide;
 
-import io.stoker.model.JobKind;
-import io.stoker.model.Realm;
-import io.stoker.model.WorkerSize;
-import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.node.StartRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
@@ -17,9 +13,13 @@ import io.stoker.model.Event;
 import io.stoker.model.FailureRules;
 import io.stoker.model.FailureRules.Action;
 import io.stoker.model.FailureRules.Rule;
+import io.stoker.model.JobKind;
 import io.stoker.model.JobState;
+import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerSize;
+import io.stoker.model.feature.AutomaticHold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

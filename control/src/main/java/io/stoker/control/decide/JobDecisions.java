@@ -1,6 +1,5 @@
 package io.stoker.control.decide;
 
-import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.node.StartRefusals;
@@ -15,6 +14,7 @@ import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.model.reason.LegacyCodes;

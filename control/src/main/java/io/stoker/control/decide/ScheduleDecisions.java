@@ -1,15 +1,15 @@
 package io.stoker.control.decide;
 
-import io.stoker.model.feature.ReservedNames;
-import io.stoker.model.ClusterFeature;
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.feature.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.stoker.control.health;
 
-import io.stoker.model.feature.NoRequeue;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.replace.WorkerMoves;
 import io.stoker.control.state.Attempt;
@@ -17,6 +16,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.SaveReason;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.reason.MoveCause;
 import io.stoker.scheduler.capacity.FreeIndex;

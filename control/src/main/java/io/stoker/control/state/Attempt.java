@@ -1,6 +1,5 @@
 package io.stoker.control.state;
 
-import io.stoker.model.WorkerSize;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
@@ -9,6 +8,7 @@ import io.stoker.model.Replacement;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRetries;
+import io.stoker.model.WorkerSize;
 import io.stoker.model.WorkerState;
 import java.util.ArrayList;
 import java.util.Collections;

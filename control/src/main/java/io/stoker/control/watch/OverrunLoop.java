@@ -1,6 +1,5 @@
 package io.stoker.control.watch;
 
-import io.stoker.model.feature.AutomaticHold;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
@@ -18,6 +17,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.StopRules;
 import io.stoker.model.cost.QueueLimits;
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.QueueUse;

@@ -1,7 +1,7 @@
 package io.stoker.protocol.files;
 
-import java.util.Optional;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 
 /// One name in a folder.
 ///

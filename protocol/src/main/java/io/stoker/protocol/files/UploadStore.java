@@ -1,9 +1,9 @@
 package io.stoker.protocol.files;
 
-import io.stoker.model.edge.Eviction.Kind;
-import io.stoker.model.edge.Eviction.Item;
-import io.stoker.model.edge.Eviction;
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.edge.Eviction;
+import io.stoker.model.edge.Eviction.Item;
+import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Sha256;
 import io.stoker.model.edge.SmallFile;

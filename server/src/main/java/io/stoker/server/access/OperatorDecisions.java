@@ -1,6 +1,5 @@
 package io.stoker.server.access;
 
-import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
@@ -11,6 +10,7 @@ import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.feature.JobChanges;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.OperatorSetting;

@@ -1,7 +1,5 @@
 package io.stoker.server.http;
 
-import io.stoker.spec.text.BashWarnings;
-import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
@@ -15,8 +13,10 @@ import io.stoker.model.UserSecret;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.NoRequeue;
+import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.port.Controller;
+import io.stoker.spec.text.BashWarnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.stoker.server.slurm;
 
-import io.stoker.server.view.MemoryKills;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.stoker.server.slurm;
 
-import io.stoker.server.view.MemoryKills;
 import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
@@ -13,6 +12,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;

@@ -1,12 +1,12 @@
 package io.stoker.server.http;
 
-import io.stoker.model.FeatureLevel;
-import io.stoker.model.WorkerExit;
-import io.stoker.model.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
+import io.stoker.model.WorkerExit;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.api.node.FaultInjector;

@@ -2,16 +2,16 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.stoker.model.Realm;
-import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.Realm;
+import io.stoker.model.feature.AutomaticHold;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An owner cannot undo what an operator did.
 class OperatorDecisionsTest {

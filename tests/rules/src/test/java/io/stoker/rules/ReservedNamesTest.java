@@ -2,17 +2,17 @@ package io.stoker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.model.feature.ReservedNames;
-import java.util.stream.Collectors;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeTestStatus;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.feature.ReservedNames;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.files;
 
-import io.stoker.protocol.files.FolderEntry;
 import io.stoker.api.array.TaskSummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
@@ -18,6 +17,7 @@ import io.stoker.model.reason.Plural;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.FileRights;
+import io.stoker.protocol.files.FolderEntry;
 import io.stoker.protocol.files.PieceInput;
 import java.io.IOException;
 import java.nio.file.Files;

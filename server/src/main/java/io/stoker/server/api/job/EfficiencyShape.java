@@ -1,6 +1,5 @@
 package io.stoker.server.api.job;
 
-import io.stoker.server.view.MemoryKills;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.Efficiency;
@@ -12,6 +11,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.Subject;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.http.Json;
+import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.UseCurve;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;

@@ -1,6 +1,5 @@
 package io.stoker.server.api.job;
 
-import io.stoker.server.view.MemoryKills;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.DeadlineStatus;
@@ -31,6 +30,7 @@ import io.stoker.server.cost.MeasuredTotals;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;

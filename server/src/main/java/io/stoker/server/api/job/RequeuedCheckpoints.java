@@ -1,8 +1,8 @@
 package io.stoker.server.api.job;
 
-import io.stoker.model.JobImage;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.ClusterFeature;
+import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.Realm;
 import io.stoker.model.ResumeChoice;
