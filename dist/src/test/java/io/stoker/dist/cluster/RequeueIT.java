@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -72,6 +75,11 @@ class RequeueIT {
     void aFailedJobStartsOverUnlessToldToResume() throws IOException {
         String job = submit("name: failing");
         fail(job, 1);
+        // By this list a terminal finds the tasks that it asks about.
+        URI list = URI.create(cluster.url() + "/api/v1/jobs?state=FAILED&fields=status.checkpoint");
+        try (InputStream reply = list.toURL().openStream()) {
+            assertThat(reply).asString(StandardCharsets.UTF_8).contains("\"step\":1");
+        }
 
         assertThat(run("requeue", job, "--if-running").out()).contains("failed");
         assertThat(run("requeue", job, "--resume").err()).isEmpty();

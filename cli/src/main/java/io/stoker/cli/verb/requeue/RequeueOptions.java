@@ -65,7 +65,9 @@ public final class RequeueOptions {
                     jobs.list(
                                     Query.NONE
                                             .with("array", String.valueOf(job.metadata().id()))
-                                            .with("state", STARTS_OVER),
+                                            .with("state", STARTS_OVER)
+                                            // A list has the checkpoint only if it is named.
+                                            .with("fields", "metadata.id,status.checkpoint"),
                                     1_000)
                             .values());
         } else if (job.status().finishedAt() != null && !job.status().state().equals("TIMED_OUT")) {

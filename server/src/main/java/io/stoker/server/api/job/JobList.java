@@ -257,7 +257,8 @@ public final class JobList {
                 listing.projection()
                         .map(fields ->
                                 fields.names("status", "workers")
-                                        || fields.names("status", "attempts"))
+                                        || fields.names("status", "attempts")
+                                        || fields.names("status", "checkpoint"))
                         .orElse(false);
         return whole ? shape::full : shape::brief;
     }
