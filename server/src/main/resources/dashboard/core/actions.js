@@ -23,8 +23,10 @@ export async function onJobs(verb, jobs) {
     });
     if (!agreed) return false;
   }
-  const body = { cancel: REASON, requeue: { ...REASON, ifRunning: true } }[verb] ?? {};
-  return attempt(`${what} ${WORDS[verb]}`, () => Promise.all(ids.map((id) => job(id, verb, body))));
+  const body = verb === 'cancel' || verb === 'requeue' ? REASON : {};
+  // A job that has ended since the click must not start over.
+  const bodyOf = ({ status }) => (verb === 'requeue' && !status.finishedAt && !status.tasks ? { ...body, ifRunning: true } : body);
+  return attempt(`${what} ${WORDS[verb]}`, () => Promise.all(jobs.map((j) => job(j.metadata.id, verb, bodyOf(j)))));
 }
 
 export async function drain(node, reason) {
