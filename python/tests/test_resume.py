@@ -84,6 +84,31 @@ class ResumeTest(WarmGangTest):
         self.fault(4, 1, "notice")
         self.assertEqual(self.attempts("drawn_trainer", **options), expected)
 
+    @unittest.skipUnless(find_spec("deepspeed"), "needs DeepSpeed")
+    def test_deepspeed(self):
+        for stage, draw, fault in ((2, 2, "notice"), (3, 2, "notice"), (2, 13, "process"), (3, 13, "process")):
+            with self.subTest(stage=stage, fault=fault):
+                options = {"plain": True, "VARIANT": f"zero{stage}", "DRAW": draw}
+                batches, results = self.attempts("drawn_trainer", False, **options)
+                self.assertEqual(results[0] == results[1], stage == 2, "only stage 3 shards the weights")
+                self.fault(9, 1, fault)
+                found, continued = self.attempts("drawn_trainer", **options)
+                self.assertEqual((sorted(set(found)), continued), (batches, results))
+                self.assertRegex(self.read(min(self.peers)), r"continues after step (8|9|10)\b")
+
+    @unittest.skipUnless(find_spec("optuna"), "needs Optuna")
+    def test_optuna(self):
+        options = {"plain": True, "workers": 1}
+        expected = self.attempts("optuna", False, **options)
+        self.assertEqual(len(set(expected[1][0]["losses"])), 3)
+        self.fault(6, 0, "notice")
+        self.assertEqual(self.attempts("optuna", **options), expected)
+        # An unseeded sampler draws other values in the next attempt.
+        _, results = self.attempts("optuna", False, SAMPLER=1, **options)
+        self.fault(6, 0, "notice")
+        self.assertEqual(self.attempts("optuna", SAMPLER="", **options)[1], results)
+        self.assertIn("starts anew", self.read(min(self.peers)))
+
     def test_a_state_that_does_not_load_yields_to_the_older_one(self):
         def damage(folder):
             (file,) = folder.glob("checkpoint-*/optimizer.pt")

@@ -9,6 +9,7 @@
 # piece: resume 200s shared failover_resume
 # piece: generated 100s shared failover_generated
 # piece: transformers-4 120s shared failover_resume_4
+# piece: libraries 90s shared failover_libraries
 # piece: trackers 120s shared failover_trackers
 # piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
 # piece: rescue 240s alone failover_rescue
@@ -34,6 +35,14 @@ torch4=$STOKER_CACHE/transformers-4-env
 trackers=$STOKER_CACHE/trackers-env
 [[ $* != *trackers* ]] || conda_environment "$trackers" python=3.12 pytorch-cpu=2.10 lightning=2.6 transformers=5.17 \
   accelerate=1.13 tensorboard=2.20 wandb=0.25 mlflow-skinny=3.10
+libraries=$STOKER_CACHE/libraries-env deepspeed=$STOKER_CACHE/deepspeed-env
+if [[ $* = *libraries* ]]; then
+  conda_environment "$libraries" python=3.12 pytorch-cpu=2.13 lightning=2.6 transformers=5.17 accelerate=1.13 \
+    datasets=5 optuna=4 pydantic=2 py-cpuinfo psutil
+  # Named by its address, the package comes without its dependencies, which include CUDA.
+  [[ -e $deepspeed/installed ]] ||
+    conda_environment "$deepspeed" "$(micromamba search -c conda-forge --json deepspeed=0.14 | jq -r '.result.pkgs[0].url')"
+fi
 isolate "$@"
 
 work=$(mktemp -d)
@@ -171,12 +180,16 @@ failover_rescue_frameworks() { lease=30s rescue times; }
 failover_replacement() { lease=30s failover scopes warm_spare overhead sharded; }
 failover_cases() { failover example frozen_rank drain several_ranks_scale_and_restart plain_ddp torchrun; }
 failover_faults() { failover thirty_faults; }
-unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discover -s "$programs/../../../python/tests" -p "$@"; }
+unit_tests() { PYTHONPATH="$programs/../../../python${more:+:$more}" python -m unittest discover -s "$programs/../../../python/tests" -p "$@"; }
 failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
 failover_warm() { unit_tests 'test_warm*.py'; }
 failover_resume() { unit_tests 'test_resume*.py'; }
 failover_generated() { unit_tests test_generated.py; }
 failover_trackers() { PATH=$trackers/bin:$PATH unit_tests test_resume.py -k trackers; }
+failover_libraries() {
+  PATH=$libraries/bin:$PATH unit_tests 'test_resume*.py' -k optuna -k test_tables
+  PATH=$libraries/bin:$PATH more=$deepspeed/lib/python3.12/site-packages unit_tests test_resume.py -k deepspeed
+}
 failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 
 (($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume failover_generated \

@@ -73,6 +73,7 @@ def end(model, **fields):
         raise SystemExit(75)
     reach("end")
     shards = [one.to_local() if hasattr(one, "to_local") else one for one in model.parameters()]
+    shards = [getattr(one, "ds_tensor", one) for one in shards]
     weights = b"".join(one.detach().float().numpy().tobytes() for one in shards)
     total = sum(float(one.detach().abs().sum()) for one in shards)
     note("end", result={"weights": hashlib.sha256(weights).hexdigest()} | fields, total=total)

@@ -1,5 +1,6 @@
 """A Transformers script whose options come from the seed in DRAW."""
 
+import importlib
 import os
 import random
 import time
@@ -86,6 +87,14 @@ if ranks > 1:
 if probe.VARIANT == "sharded":
     fixed |= {"fsdp": True, "fsdp_config": {"version": 2, "state_dict_type": "SHARDED_STATE_DICT"}}
     allow_fsdp_on_cpus()
+if probe.VARIANT.startswith("zero"):
+    importlib.import_module("deepspeed_on_cpus")
+    small_buckets = dict.fromkeys(("reduce_bucket_size", "allgather_bucket_size", "prefetch_bucket_size"), 10_000)
+    fixed["deepspeed"] = {
+        "zero_optimization": {"stage": int(probe.VARIANT[-1]), "param_persistence_threshold": 0} | small_buckets,
+        "train_micro_batch_size_per_gpu": "auto",
+        "gradient_accumulation_steps": "auto",
+    }
 kind, settings = (Subclass, Seq2SeqTrainingArguments) if subclass else (Trainer, TrainingArguments)
 models, earlier = torch.nn.ModuleList(), 0
 for steps in (4, 12) if probe.VARIANT == "twice" else (12,):
