@@ -41,7 +41,9 @@ public final class FailingNodeLoop implements Loop {
     private static final long VERDICT_MILLIS = 10_000;
     private static final int PAUSE_FACTOR = 4;
 
-    private record Avoidance(long since, long untilAt) {}
+    private record Avoidance(long since, long untilAt) {
+        static final Avoidance NONE = new Avoidance(0, 0);
+    }
 
     /// @param soleUser whether it rests on the failures of the cluster's only user
     private record Drain(long untilAt, boolean soleUser) {}
@@ -139,7 +141,11 @@ public final class FailingNodeLoop implements Loop {
     }
 
     private UserEvidence evidence(Job job) {
-        return users.computeIfAbsent(job.spec().user(), UserEvidence::new);
+        return evidence(job.spec().user());
+    }
+
+    private UserEvidence evidence(String user) {
+        return users.computeIfAbsent(user, UserEvidence::new);
     }
 
     private void waits(long now, Job job, Actions actions) {
@@ -191,7 +197,7 @@ public final class FailingNodeLoop implements Loop {
                                 nodeId,
                                 Quarantine.maxDrained(state.nodesByName().size()),
                                 isAvoided(now, nodeId));
-                pause(now, job.spec().user(), evidence(job), nodeId, state, actions);
+                pause(now, job.spec().user(), nodeId, state, actions);
                 if (job.state().terminal()) {
                     awaitVerdict(now, job, nodeId, state, actions);
                 }
@@ -278,28 +284,28 @@ public final class FailingNodeLoop implements Loop {
         }
         long againAt = evidence.review(now, state);
         for (int nodeId : evidence.nodes()) {
-            pause(now, user, evidence, nodeId, state, actions);
+            pause(now, user, nodeId, state, actions);
             if (state.node(nodeId) instanceof Node node
                     && node.open()
                     && evidence.against(now, nodeId, 0).findAny().isPresent()) {
-                avoid(now, user, evidence, nodeId, state, actions);
+                avoid(now, user, nodeId, state, actions);
                 drain(now, node, state, actions);
             }
         }
         return againAt;
     }
 
-    private void avoid(
-            long now,
-            String user,
-            UserEvidence evidence,
-            int nodeId,
-            ClusterState state,
-            Actions actions) {
-        TreeMap<Integer, Avoidance> nodes = avoided.computeIfAbsent(user, _ -> new TreeMap<>());
+    private static TreeMap<Integer, Avoidance> recent(
+            long now, String user, TreeMap<String, TreeMap<Integer, Avoidance>> byUser) {
+        TreeMap<Integer, Avoidance> nodes = byUser.computeIfAbsent(user, _ -> new TreeMap<>());
         nodes.values().removeIf(one -> one.untilAt() < now - UserEvidence.KEPT_MILLIS);
-        Avoidance last = nodes.getOrDefault(nodeId, new Avoidance(0, 0));
-        int failures = (int) evidence.against(now, nodeId, last.untilAt()).count();
+        return nodes;
+    }
+
+    private void avoid(long now, String user, int nodeId, ClusterState state, Actions actions) {
+        TreeMap<Integer, Avoidance> nodes = recent(now, user, avoided);
+        Avoidance last = nodes.getOrDefault(nodeId, Avoidance.NONE);
+        int failures = (int) evidence(user).against(now, nodeId, last.untilAt()).count();
         long others = nodes.values().stream().filter(one -> now < one.untilAt()).count();
         boolean stillBroken = last.since() > workedAt.getOrDefault(nodeId, 0L);
         if (failures < (stillBroken ? 1 : FAILURES_NEEDED)
@@ -320,17 +326,10 @@ public final class FailingNodeLoop implements Loop {
     /// Failures of other values blame no node, but it may be broken. So the jobs that failed there
     /// retry elsewhere, which gives evidence, and the rest of their batch tries it ever more
     /// rarely.
-    private void pause(
-            long now,
-            String user,
-            UserEvidence evidence,
-            int nodeId,
-            ClusterState state,
-            Actions actions) {
-        TreeMap<Integer, Avoidance> nodes = paused.computeIfAbsent(user, _ -> new TreeMap<>());
-        nodes.values().removeIf(one -> one.untilAt() < now - UserEvidence.KEPT_MILLIS);
-        Avoidance last = nodes.getOrDefault(nodeId, new Avoidance(0, 0));
-        List<Failure> own = evidence.suspicious(now, nodeId, last.untilAt());
+    private void pause(long now, String user, int nodeId, ClusterState state, Actions actions) {
+        TreeMap<Integer, Avoidance> nodes = recent(now, user, paused);
+        Avoidance last = nodes.getOrDefault(nodeId, Avoidance.NONE);
+        List<Failure> own = evidence(user).suspicious(now, nodeId, last.untilAt());
         boolean stillFails = last.since() > workedAt.getOrDefault(nodeId, 0L);
         if (own.isEmpty()
                 || !stillFails
