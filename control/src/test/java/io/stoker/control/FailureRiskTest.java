@@ -17,6 +17,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.PreemptionRules;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.QueueSpecBuilder;
+import io.stoker.model.ReservationSpec;
 import io.stoker.model.StopRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
@@ -24,6 +25,7 @@ import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.health.Finding;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -330,5 +332,59 @@ class FailureRiskTest {
         reports(0, Finding.Kind.MISSING_READINGS);
 
         assertThat(count(Command.RequeueJob.class)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"paused queue", "drained nodes", "maintenance", "lowered limit", "minRun"})
+    void aGangIsMovedOnlyOnceItCanStartAgain(String obstacle) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        mode("act");
+        QueueSpec open = new QueueSpec("default", false);
+        long job =
+                running(
+                        gang(8).withCheckpoint(new CheckpointRules(true, true, 2 * HOUR, 300_000))
+                                .withPreemption(
+                                        new PreemptionRules(
+                                                true, obstacle.equals("minRun") ? 3 * HOUR : 0)));
+        switch (obstacle) {
+            case "paused queue" ->
+                    t.ask(new Command.PutQueue(t.now, new QueueSpec("default", true), "olga"));
+            case "lowered limit" ->
+                    t.ask(
+                            new Command.PutQueue(
+                                    t.now, open.toBuilder().maxGpuMilli(8_000).build(), "olga"));
+            case "drained nodes" ->
+                    Stream.of(1, 2, 3)
+                            .forEach(node -> t.ask(new Command.DrainNode(t.now, node, "olga", "")));
+            case "maintenance" ->
+                    t.ask(
+                            new Command.CreateReservation(
+                                    t.now,
+                                    new ReservationSpec(
+                                            "fans",
+                                            true,
+                                            t.now + DAY,
+                                            HOUR,
+                                            Optional.empty(),
+                                            ReservationSpec.Place.nodes(List.of("n1", "n2", "n3")),
+                                            List.of(),
+                                            List.of(),
+                                            ""),
+                                    t.now + DAY,
+                                    "olga"));
+            default -> {}
+        }
+        t.pass(HOUR);
+        reports(0, Finding.Kind.NVLINK);
+        t.pass(HOUR);
+        reports(0, Finding.Kind.MISSING_READINGS);
+        assertThat(t.stateOf(job)).isEqualTo(JobState.RUNNING);
+
+        t.ask(new Command.PutQueue(t.now, open, "olga"));
+        Stream.of(1, 2, 3).forEach(node -> t.ask(new Command.UndrainNode(t.now, node, "olga")));
+        t.ask(new Command.DeleteReservation(t.now, "fans", "olga"));
+        t.pass(2 * HOUR);
+        assertThat(count(Command.RequeueJob.class)).isOne();
     }
 }

@@ -1,13 +1,17 @@
 package io.stoker.control.health;
 
+import io.stoker.control.decide.StateMachine;
 import io.stoker.control.loop.Actions;
+import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.replace.WorkerMoves;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Forks;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
 import io.stoker.model.CheckpointInterval;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.Checkpoints;
@@ -16,9 +20,12 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.SaveReason;
+import io.stoker.model.StopRules;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.reason.MoveCause;
+import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.LostWork;
 import io.stoker.scheduler.job.RunningGang;
@@ -48,8 +55,11 @@ final class RiskActions {
     private static final long ANSWER_MILLIS = 60_000;
     private static final long MOVE_COOLDOWN_MILLIS = RiskModel.DAY_MILLIS;
 
+    /// [#wouldStartAgain] copies the state, so a gang that would not is asked less often.
+    private static final long RECHECK_MILLIS = 600_000;
+
     private final Map<Long, Long> askedAt = new TreeMap<>();
-    private final Map<Long, Long> movedAt = new TreeMap<>();
+    private final Map<Long, Long> staysUntil = new TreeMap<>();
 
     private final WorkerMoves moves;
 
@@ -91,17 +101,16 @@ final class RiskActions {
 
         Map<Long, Exposure> exposed = exposed(now, risks, state, actions);
         askedAt.keySet().retainAll(exposed.keySet());
-        movedAt.values().removeIf(at -> now - at >= MOVE_COOLDOWN_MILLIS);
+        staysUntil.values().removeIf(at -> now >= at);
         boolean mayMove = state.pendingCount() == 0 && state.scheduling().claims().isEmpty();
         for (Exposure one : exposed.values()) {
             long interval = interval(one);
             if (mayMove
-                    && movable(one, state)
+                    && movable(now, one, state)
                     && gainMillis(now, one, interval, state) > 0
                     && hasRoom(one, state)) {
                 mayMove = false;
-                movedAt.put(one.job.id(), now);
-                actions.propose(new Command.RequeueJob(now, one.job.id(), BY, reason(one, state)));
+                move(now, one, state, actions);
             } else if (one.job.savesOnRequest(state.featureLevel())
                     && !savesUnreported(one.job.spec(), interval)
                     && now - Math.max(savedAt(one), askedAt.getOrDefault(one.job.id(), 0L))
@@ -113,6 +122,47 @@ final class RiskActions {
                                 now, one.job.id(), SaveReason.REQUEST, untilAt, BY));
             }
         }
+    }
+
+    private void move(long now, Exposure one, ClusterState state, Actions actions) {
+        var requeue = new Command.RequeueJob(now, one.job.id(), BY, reason(one, state));
+        boolean starts;
+        try {
+            starts = wouldStartAgain(requeue, one.attempt, state);
+        } catch (RuntimeException bug) {
+            throw new PlanningFailure(bug);
+        }
+        staysUntil.put(one.job.id(), now + (starts ? MOVE_COOLDOWN_MILLIS : RECHECK_MILLIS));
+        if (starts) {
+            actions.propose(requeue);
+        }
+    }
+
+    /// A running gang outlasts a pause of its queue, a lowered limit, a drain and a maintenance
+    /// window that was announced later. A requeued one has to wait for them.
+    private static boolean wouldStartAgain(
+            Command.RequeueJob requeue, Attempt attempt, ClusterState state) {
+        ClusterState fork = Forks.forPlanning(state);
+        var machine = new StateMachine(fork);
+        machine.apply(fork.appliedIndex() + 1, requeue);
+        long goneAt = requeue.at() + StopRules.stopMillis(attempt.job().spec());
+        var exit = new WorkerExit(0, Cause.REQUEUED, "");
+        for (Worker worker : attempt.workers()) {
+            machine.apply(
+                    fork.appliedIndex() + 1,
+                    new Command.ReportWorkerExited(
+                            goneAt, requeue.jobId(), attempt.epoch(), worker.rank(), exit));
+        }
+        return Planner.plan(
+                        fork.scheduling(),
+                        fork.policy(),
+                        fork::queuePaused,
+                        goneAt,
+                        Integer.MAX_VALUE)
+                .plan()
+                .placements()
+                .stream()
+                .anyMatch(gang -> gang.jobId() == requeue.jobId());
     }
 
     /// {@return the jobs at risk} A worker that can move alone is asked to, and its job is left
@@ -171,15 +221,16 @@ final class RiskActions {
     }
 
     /// Only a gang that may stand anywhere, and avoids risky nodes, is sure to end up elsewhere.
-    private boolean movable(Exposure one, ClusterState state) {
+    private boolean movable(long now, Exposure one, ClusterState state) {
         JobSpec spec = one.job.spec();
         return spec.workers() >= Placer.LARGE_GANG
                 && spec.checkpoint().resumes()
                 && state.scheduling().running().tenants().isPreemptible(spec)
                 && !NoRequeue.of(spec)
+                && now - one.attempt.startedAt() >= spec.preemption().minRunMillis()
                 && !PodJob.isProtected(spec)
                 && Shape.Key.of(spec, List.of(), false).wantsGpusAlone()
-                && !movedAt.containsKey(one.job.id());
+                && !staysUntil.containsKey(one.job.id());
     }
 
     /// {@return the time that a failure is expected to cost the gang, less what a move costs now}
