@@ -9,6 +9,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.RunningWorker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -81,5 +82,39 @@ class GangWatchTest {
         assertThat(report)
                 .isEqualTo(
                         new Command.ReportStraggler(report.at(), job, epoch, 1, 900_000, 300_000));
+    }
+
+    @Test
+    void theLastReportOfAnUnreachableNodeEndsNoGang() {
+        int far = theatre.joinReal("far", 4, 0);
+        long pair = theatre.submit(theatre.job(job).spec().withWorkers(5));
+        theatre.startAll(pair);
+        theatre.pass(30_000);
+        BiConsumer<Integer, Long> report =
+                (nodeId, millis) ->
+                        theatre.step(
+                                new Input.WorkersSilent(
+                                        nodeId,
+                                        theatre.job(pair).attempts().getLast().workers().stream()
+                                                .map(worker -> worker.allocation())
+                                                .filter(held -> held.nodeId() == nodeId)
+                                                .map(held ->
+                                                        new SilentWorker(
+                                                                new RunningWorker(
+                                                                        pair,
+                                                                        theatre.epochOf(pair),
+                                                                        held.rank()),
+                                                                millis))
+                                                .toList()));
+        report.accept(far, 30_000L);
+        theatre.ask(new Command.SuspectNode(theatre.now, far));
+        theatre.pass(40_000);
+
+        report.accept(node, 70_000L);
+        assertThat(proposed(Command.EndHungAttempt.class)).isEmpty();
+
+        theatre.ask(new Command.ClearSuspicion(theatre.now, far));
+        report.accept(far, 70_000L);
+        assertThat(proposed(Command.EndHungAttempt.class)).hasSize(1);
     }
 }

@@ -75,6 +75,8 @@ public final class GangWatch implements Loop {
     @Override
     public void subscribe(Subscriptions on) {
         on.event(Event.NodeRemoved.class, (_, e, _, _) -> silent.remove(e.nodeId()));
+        // Its workers may have spoken since its last report.
+        on.event(Event.NodeSuspected.class, (_, e, _, _) -> silent.remove(e.nodeId()));
         on.event(Event.AttemptEnded.class, (_, e, _, _) -> hangs.remove(e.jobId()));
     }
 
