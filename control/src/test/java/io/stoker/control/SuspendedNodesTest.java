@@ -276,4 +276,33 @@ class SuspendedNodesTest {
                 .extracting(one -> one.subject().kind())
                 .containsExactly("pool", "suspended-node");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeIsNotSwitchedOffDuringItsMaintenance(boolean reboots) {
+        joinBoth();
+        reserve(true, ReservationSpec.Place.nodes(List.of("gpu-1", "gpu-2:3")));
+        stage.pass(5);
+        if (reboots) {
+            ask(new Command.LoseNode(now(), 0, "silent"));
+        }
+        stage.pass(200);
+        assertThat(stage.calls).flatExtracting(call -> call.nodes()).containsExactly("gpu-2");
+
+        ask(new Command.DeleteReservation(now(), "window", "otto"));
+        stage.pass(200);
+        assertThat(state().nodes()).isEmpty();
+    }
+
+    @Test
+    void anOperatorsDrainJustAfterThePoolsKeepsTheNodeUp() {
+        stage.theatre.join(stage.machine.apply("gpu-1"));
+        while (!state().node(0).drained()) {
+            stage.theatre.pass(100);
+        }
+        ask(new Command.DrainNode(now(), 0, "otto", "fan"));
+        stage.pass(200);
+        assertThat(stage.calls).isEmpty();
+        assertThat(state().node(0).drainReason()).isEqualTo("fan");
+    }
 }

@@ -16,6 +16,7 @@ import io.stoker.model.PoolStatus.Backoff;
 import io.stoker.model.PoolStatus.Call;
 import io.stoker.model.PoolStatus.Member;
 import io.stoker.model.PoolStatus.Phase;
+import io.stoker.model.ReservationImage;
 import io.stoker.scheduler.capacity.HardwareIndex;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ final class PoolStep {
         switch (member.phase()) {
             case RESUMING -> resuming(member, node);
             case UP, DRAINING -> {
-                if (node == null || node.state() == NodeState.LOST && !drainedByOperator(node)) {
+                if (node == null || node.state() == NodeState.LOST && !keptByOperator(node)) {
                     startSuspend(member.node(), 0, "suspends the lost or removed");
                 } else if (!allows(member.node()) && member.phase() == Phase.UP) {
                     move(member.node(), Phase.DRAINING, "drains the surplus");
@@ -221,7 +222,7 @@ final class PoolStep {
                     && node(member.node()) instanceof Node node
                     && node.holders().isEmpty()
                     && !testRuns(node)
-                    && !drainedByOperator(node)
+                    && !keptByOperator(node)
                     && reached(
                             Math.max(
                                     notBefore,
@@ -292,6 +293,8 @@ final class PoolStep {
     private void endDrain(String name, Node node, PoolDemand.Need need, Predicate<String> mayStop) {
         if (allows(name) && (need.used().contains(name) || !node.holders().isEmpty())) {
             move(name, Phase.UP, "needs again");
+        } else if (allows(name) && keptByOperator(node)) {
+            move(name, Phase.UP, "leaves to its operator");
         } else if (node.drained() && node.holders().isEmpty() && reached(suspend.retryAt())) {
             if (mayStop.test(name)) {
                 startSuspend(name, SUSPEND_REPEATS, "suspends");
@@ -363,10 +366,13 @@ final class PoolStep {
 
     /// For nodes that are resumed without a plan: for the minimum, or to learn the pool's shape.
     boolean inMaintenance(String name) {
+        return maintenance(name).findAny().isPresent();
+    }
+
+    private Stream<ReservationImage> maintenance(String name) {
         int id = NodeIdentity.number(state, name);
         return state.reservations().values().stream()
-                .anyMatch(
-                        one -> one.spec().maintenance() && one.open() && one.nodes().contains(id));
+                .filter(one -> one.spec().maintenance() && one.open() && one.nodes().contains(id));
     }
 
     /// Plans are exact for nodes that have joined before. Of the others, the racks are a guess.
@@ -462,6 +468,14 @@ final class PoolStep {
             recheckAt = Math.min(recheckAt, at);
         }
         return at <= now;
+    }
+
+    /// Somebody may be working on such a node, or rebooting it.
+    private boolean keptByOperator(Node node) {
+        String name = node.spec().name();
+        return drainedByOperator(node)
+                || maintenance(name)
+                        .anyMatch(one -> !one.spec().place().singleGpus().containsKey(name));
     }
 
     private boolean drainedByOperator(Node node) {
