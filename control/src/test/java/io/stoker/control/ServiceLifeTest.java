@@ -419,4 +419,56 @@ class ServiceLifeTest {
             default -> stage.second();
         }
     }
+
+    @Test
+    void crashesOfTheOldRevisionDoNotStopTheRolloutOfItsFix() {
+        stage.put(chat("v1", 2));
+        stage.settle().endpoints().forEach(stage::crash);
+        for (int i = 0; i < 60; i++) {
+            stage.in(Phase.STARTING).forEach(stage::crash);
+            stage.theatre.pass(1_000);
+        }
+        assertThat(stage.service().status().failures()).isGreaterThan(3);
+        stage.put(chat("v2", 2));
+        stage.settle();
+        assertThat(revisions()).containsExactly(2, 2);
+    }
+
+    @Test
+    void lostNodesStopNoRollout() {
+        stage.node("c1", "c", 4).node("c2", "c", 4).put(chat("v1", 1));
+        stage.settle().put(chat("v2", 1));
+        for (int i = 0; i < 4; i++) {
+            stage.theatre.pass(60_000);
+            Replica starting = stage.in(Phase.STARTING).getFirst();
+            stage.probe(starting, false, false);
+            stage.theatre.ask(new Command.LoseNode(stage.theatre.now, starting.nodeId(), "silent"));
+        }
+        stage.settle();
+        assertThat(stage.service().status().rolloutError()).isEmpty();
+        assertThat(revisions()).containsExactly(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDrainStopsNoReplicaThatHasNowhereToGo(boolean ready) {
+        stage.put(chat("v1", 1));
+        Replica only = stage.in(Phase.STARTING).getFirst();
+        stage.probe(only, ready, false);
+        for (int node = 0; node < 4; node++) {
+            stage.theatre.ask(
+                    new Command.DrainNode(
+                            stage.theatre.now, (only.nodeId() + 4 - 1 - node) % 4, "otto", ""));
+        }
+        stage.theatre.pass(60_000);
+        assertThat(stage.stopped()).isEmpty();
+
+        stage.theatre.ask(
+                new Command.UndrainNode(stage.theatre.now, (only.nodeId() + 1) % 4, "otto"));
+        stage.theatre.pass(5_000);
+        assertThat(stage.stopped()).hasSize(ready ? 0 : 1);
+        assertThat(stage.settle().endpoints())
+                .singleElement()
+                .matches(one -> one.nodeId() != only.nodeId());
+    }
 }

@@ -123,6 +123,9 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
         List<Replica> serving = new ArrayList<>(serving());
         int unavailable = unavailable(desired);
         for (Replica one : leaving) {
+            if (awaitsSuccessor(one)) {
+                continue;
+            }
             if (one.phase() != Phase.READY
                     || serving.size() > desired - unavailable
                             && (!step.status().canary().active()
@@ -132,6 +135,19 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                 step.stop(one, false, whyOutdated(one).orElse("its revision needs fewer replicas"));
             }
         }
+    }
+
+    /// A replica on a drained node goes on loading until another has a place, which may be never.
+    private boolean awaitsSuccessor(Replica replica) {
+        int revision = replica.revision();
+        return replica.phase() == Phase.STARTING
+                && step.service().spec().rollout().surge() > 0
+                && step.status().wanted().contains(revision)
+                && onDrainedNode(replica)
+                && of(revision, reachable()).stream()
+                                .filter(one -> one.phase() != Phase.PENDING)
+                                .count()
+                        <= step.desired(revision);
     }
 
     private int unavailable(int desired) {
