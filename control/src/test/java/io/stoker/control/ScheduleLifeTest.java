@@ -4,15 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.StateRestorer;
+import io.stoker.model.ArrayRules;
+import io.stoker.model.ArrayTask;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.CronRule;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.ScheduleSpec.Overlap;
+import io.stoker.model.WorkerExit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ScheduleLifeTest {
 
@@ -236,5 +243,38 @@ final class ScheduleLifeTest {
     private Command wish(String name, java.util.Optional<Command.IdempotencyKey> key) {
         var spec = new ScheduleSpec(name, EVERY_MINUTE, Overlap.SKIP, false, JobSpec.named(name));
         return new Command.PutSchedule(t.now, spec, EVERY_MINUTE.nextAfter(t.now), "ada", key);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SKIP,true", "QUEUE,true", "QUEUE,false"})
+    void noRunStartsWhileTheLastOneStillStops(Overlap overlap, boolean newest) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST - (newest ? 0 : 1)));
+        t.joinReal("n", 8, 0);
+        put(overlap, false);
+        t.pass(MINUTE);
+        t.startAll(1);
+        t.pass(MINUTE - 1_000);
+        endJob(1);
+        t.pass(2_000);
+        assertThat(t.state().jobCount()).isEqualTo(newest ? 1 : 2);
+
+        t.exit(1, 0, new WorkerExit(143, Cause.CANCELLED, ""));
+        assertThat(t.state().jobCount()).isEqualTo(overlap == Overlap.QUEUE ? 2 : 1);
+    }
+
+    @Test
+    void aRunWaitsForTheLastTaskOfAnArray() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        t.joinReal("n", 8, 0);
+        JobSpec array = JobSpec.named("tidy").withArray(ArrayRules.parse("0-1"));
+        var spec = new ScheduleSpec("tidy", EVERY_MINUTE, Overlap.QUEUE, false, array);
+        t.ask(new Command.PutSchedule(t.now, spec, EVERY_MINUTE.nextAfter(t.now), "ada"));
+        t.pass(2 * MINUTE);
+        endJob(1);
+        for (int place = 0; place < 2; place++) {
+            assertThat(schedule().runs()).hasSize(1);
+            t.exit(ArrayTask.numberOf(1, place), 0, new WorkerExit(143, Cause.CANCELLED, ""));
+        }
+        assertThat(schedule().runs()).hasSize(2);
     }
 }

@@ -163,6 +163,8 @@ public enum ClusterFeature {
     KUBERNETES_DRAINS(17),
     MEMORY_KILLS(17),
     LOWERED_SIZE_RETRIES(17),
+    SCHEDULES_AWAIT_STOPS(17),
+    KERNEL_ERRORS_IN_DRAINS(17),
     RESERVED_NAMES(17),
     QUEUE_NO_INHERIT(17, "queues with noInherit"),
     RESUME_CHOICES(17, "requeues with resume or restart");

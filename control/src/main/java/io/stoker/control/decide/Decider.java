@@ -80,8 +80,8 @@ public final class Decider {
             case Command.AnnounceStop c -> LeaseDecisions.announceStop(state, c);
             case Command.LoseWorkers c -> LeaseDecisions.loseWorkers(state, c);
             case Command.AvoidNode c -> Decision.done(StartRefusals.avoid(state, c), c.nodeId());
-            case Command.DrainNode c -> NodeDecisions.drain(state, c);
-            case Command.UndrainNode c -> NodeDecisions.undrain(state, c);
+            case Command.DrainNode c -> DrainDecisions.drain(state, c);
+            case Command.UndrainNode c -> DrainDecisions.undrain(state, c);
             case Command.RemoveNode c -> NodeDecisions.remove(state, c);
             case Command.ReportFault c -> NodeDecisions.fault(state, c);
             case Command.ClearFault c -> NodeDecisions.clearFault(state, c);
@@ -111,9 +111,9 @@ public final class Decider {
                     Decision.done(ForeignUses.report(state, c), c.nodeId());
             case PriceCommand.SetRate c -> Decision.done(List.of(PriceDecisions.set(state, c)), 0);
             case IssuerUserCommand c -> IssuerUserDecisions.decide(state, c);
-            case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);
+            case DecommissionCommand.DecommissionNode c -> DrainDecisions.decommission(state, c);
             case DecommissionCommand.CancelDecommission c ->
-                    NodeDecisions.cancelDecommission(state, c.node(), c.by());
+                    DrainDecisions.cancelDecommission(state, c.node(), c.by());
             case RecoveryCommand c -> ReplacementDecisions.decide(state, c);
             case UseCommand c -> UseDecisions.decide(state, c);
             case RightSizeCommand.RightSizeJob c -> ScaleDecisions.rightSize(state, c);

@@ -116,7 +116,10 @@ public final class ScheduleDecisions {
     public static boolean lastRunEnded(ClusterState state, ScheduleImage schedule) {
         return schedule.lastRun()
                 .map(run -> state.jobs().get(run.jobId()))
-                .map(job -> job.state().terminal())
+                .map(job ->
+                        state.has(ClusterFeature.SCHEDULES_AWAIT_STOPS)
+                                ? job.over()
+                                : job.state().terminal())
                 .orElse(true);
     }
 }

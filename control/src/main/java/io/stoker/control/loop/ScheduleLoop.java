@@ -16,11 +16,13 @@ public final class ScheduleLoop implements Loop {
     /// Due times already proposed, by schedule; the journal's answer removes them.
     private final TreeMap<String, Long> proposed = new TreeMap<>();
 
+    private final TreeMap<String, Long> lookedAtIndex = new TreeMap<>();
     private long earliest = Long.MAX_VALUE;
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         proposed.clear();
+        lookedAtIndex.clear();
         for (ScheduleImage schedule : state.schedules().values()) {
             runWaiting(now, schedule, state, actions);
         }
@@ -32,20 +34,26 @@ public final class ScheduleLoop implements Loop {
         on.event(
                 Event.ScheduleEvent.class,
                 (_, e, state, actions) -> moved(e.name(), state, actions));
-        on.event(
-                Event.JobFinished.class,
-                (at, e, state, actions) -> {
-                    Job job = state.schedules().isEmpty() ? null : state.jobs().get(e.jobId());
-                    String name = job == null ? null : job.spec().labels().get(ScheduleSpec.LABEL);
-                    ScheduleImage schedule = name == null ? null : state.schedules().get(name);
-                    if (schedule != null) {
-                        runWaiting(at, schedule, state, actions);
-                    }
-                });
+        on.event(Event.JobFinished.class, this::jobEnds);
+        on.event(Event.AllocationReleased.class, this::jobEnds);
+    }
+
+    private void jobEnds(long at, Event.JobEvent event, ClusterState state, Actions actions) {
+        Job job = state.schedules().isEmpty() ? null : state.jobs().get(event.jobId());
+        String name = job == null ? null : job.spec().labels().get(ScheduleSpec.LABEL);
+        if (name == null || !(state.schedules().get(name) instanceof ScheduleImage schedule)) {
+            return;
+        }
+        // One command may release all workers of a gang.
+        Long index = state.appliedIndex();
+        if (!index.equals(lookedAtIndex.put(name, index))) {
+            runWaiting(at, schedule, state, actions);
+        }
     }
 
     private void moved(String name, ClusterState state, Actions actions) {
         proposed.remove(name);
+        lookedAtIndex.remove(name);
         askForNext(state, actions);
     }
 

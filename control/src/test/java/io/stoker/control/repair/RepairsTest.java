@@ -156,4 +156,36 @@ class RepairsTest {
         assertThat(told(1, PASSING).drainReason()).isEqualTo(drained ? "automatic: first" : "");
         assertThat(t.state().deferredDrains().values()).isEmpty();
     }
+
+    @Test
+    void aFatalLineOfTheKernelLogShowsInAnOperatorsDrainAndLeavesItHers() {
+        cluster(1, FeatureLevel.NEWEST);
+        t.ask(new Command.DrainNode(t.now, 0, "ada", "fan"));
+        for (int i = 0; i < 200; i++) {
+            t.ask(Repairs.drain(t.now, 0, DrainSource.KERNEL_LOG, "SXid " + i / 2));
+        }
+        assertThat(told(0, PASSING).drainReason())
+                .startsWith("fan (also automatic: SXid 0) (also automatic: SXid 1)")
+                .hasSizeLessThan(500);
+        assertThat(Quarantine.drained(t.state())).isZero();
+
+        t.ask(new Command.UndrainNode(t.now, 0, "ada"));
+        assertThat(told(0, PASSING).drained()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HEALTH_CHECK", "DISK_FULL", "HOOK", "NOT_READY", "STUCK_WORKER", "FAILING_JOBS"})
+    void anOperatorsDrainOutlastsEachAutomaticOneBeforeOrAfterIt(String source) {
+        cluster(4, FeatureLevel.NEWEST);
+        t.ask(Repairs.drain(t.now, 0, DrainSource.parse(source), "broken"));
+        t.ask(new Command.DrainNode(t.now, 0, "ada", "fan"));
+        t.ask(new Command.DrainNode(t.now, 1, "ada", "fan"));
+        t.ask(Repairs.drain(t.now, 1, DrainSource.parse(source), "broken"));
+        for (int node = 0; node < 2; node++) {
+            told(node, FAILING);
+            t.ask(new Command.UndrainNode(t.now, node, Quarantine.ACTOR));
+            assertThat(told(node, new NodeCheck("", true, true, List.of())).drainReason())
+                    .isEqualTo("fan");
+        }
+    }
 }
