@@ -11,6 +11,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
@@ -86,6 +87,13 @@ class DependencyLifeTest {
 
         assertThat(theatre.stateOf(second)).isEqualTo(JobState.PENDING);
         assertThat(neverStarts(second)).isTrue();
+
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.NEWEST));
+        theatre.ask(new Command.ReopenJob(theatre.now, first, false, "ada"));
+        assertThat(neverStarts(second)).as("its owner runs the first again").isFalse();
+        theatre.startAll(first);
+        theatre.exit(first, 0, WorkerExit.SUCCESS);
+        assertThat(theatre.stateOf(second)).isEqualTo(JobState.SCHEDULED);
     }
 
     @Test

@@ -419,4 +419,14 @@ class GreedyJobsTest extends RulesCluster {
         assertThat(t.state().prices().valueAt(Rate.gpu(type), t.now)).hasValue(4);
         assertThat(t.state().prices().valueAt(Rate.gpu(typed), t.now)).isEmpty();
     }
+
+    @Test
+    void noJobIsRequeuedForAReservationThatWasDeleted() {
+        reserve("paper", t.now + HOUR, "", nodes("n0", "n1"));
+        long id = submit(timed(MINUTE, 0, job(1, 4)));
+        t.pass(30 * MINUTE);
+        t.ask(new Command.DeleteReservation(t.now, "paper", "otto"));
+        t.pass(HOUR);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
+    }
 }

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Order;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
+import io.stoker.model.ReservationSpec;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How a job moves to another place so that a large one finds room, through the whole brain.
 class MigrationLifeTest {
@@ -97,5 +104,44 @@ class MigrationLifeTest {
                     .contains("defragment");
         }
         assertThat(t.state().policy().defragment()).isEqualTo("off");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"paused queue", "maintenance", "limit"})
+    void nobodyIsStoppedWhoCouldNotStartAgain(String obstacle) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        t.ask(new Command.SetPolicy(t.now, ON, "x"));
+        t.ask(new Command.PutQueue(t.now, new QueueSpec("other", false), "x"));
+        List<Long> small = halfFull();
+        t.ask(
+                switch (obstacle) {
+                    case "maintenance" ->
+                            new Command.CreateReservation(
+                                    t.now,
+                                    new ReservationSpec(
+                                            "fans",
+                                            true,
+                                            t.now + 86_400_000,
+                                            60_000,
+                                            Optional.empty(),
+                                            ReservationSpec.Place.nodes(List.of("n1", "n2")),
+                                            List.of(),
+                                            List.of(),
+                                            ""),
+                                    t.now + 86_400_000,
+                                    "x");
+                    case "limit" ->
+                            new Command.PutQueue(
+                                    t.now,
+                                    new QueueSpec("default", false)
+                                            .toBuilder().maxGpuMilli(4_000).build(),
+                                    "x");
+                    default -> new Command.PutQueue(t.now, new QueueSpec("default", true), "x");
+                });
+        t.submit(job(8).withQueue("other").withTime(new TimeRules(3_600_000, 0, 0, 0)));
+        t.pass(1_000);
+        t.ordersOf(Order.StopWorker.class).forEach(order -> t.exit(order.jobId(), 0, MOVED));
+        t.pass(1_000);
+        assertThat(small).noneMatch(id -> t.stateOf(id) == JobState.PENDING);
     }
 }

@@ -8,6 +8,7 @@ import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Order;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
 import java.util.List;
@@ -137,5 +138,16 @@ class ScaleLifeTest {
 
     private Rejection refusal(long id, int workers) {
         return theatre.refusal(new Command.ScaleJob(theatre.now, id, workers, "ada"));
+    }
+
+    @Test
+    void thePolicyDoesNotGrowAGangThatItsOwnerMadeSmaller() {
+        long id = runningWithFour(8);
+        scale(id, 2);
+        leave(id, 2, 3);
+        theatre.ask(
+                new Command.SetPolicy(theatre.now, PolicySpec.DEFAULT.withElastic(true), "otto"));
+        theatre.pass(2 * PAUSE);
+        assertThat(sizeOf(id)).isEqualTo(2);
     }
 }
