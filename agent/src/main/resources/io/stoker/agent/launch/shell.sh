@@ -38,7 +38,7 @@ _stoker_failed() {
   [[ $_file = */* && ! -e $_file && ! -e ${OLDPWD-}/$_file ]] || return 0
   [[ $2 != ". "* && $_file != */activate ]] || exit 2
 }
-trap "{ _stoker_failed \"\$_\" \"\$BASH_COMMAND\"; } 2>/dev/null" ERR'
+trap "{ _stoker_failed \"\$_\" \"\$BASH_COMMAND\" \"\$_\"; } 2>/dev/null" ERR'
     ;;
 esac
 
@@ -46,9 +46,15 @@ esac
 # the language of bash. So a DEBUG trap turns that mode on for single commands of the text, and checks the rest itself.
 case $_text in
     '#!/bin/bash'* | '#!/usr/bin/env bash'* | *trap*' DEBUG'* | *trap*' RETURN'* | *'o posix'* | *POSIXLY_CORRECT*) ;;
-    *'. '* | *'$(('* | *'${'* | *:*'>'* | *exec* | *eval* | *export* | *unset* | *readonly* | *'set -'* | *shift* | *local* | *return*)
+    *'. '* | *'$(('* | *'${'* | *:*'>'* | *exec* | *eval* | *export* | *unset* | *readonly* | *'set '[-+]* | *shift* | \
+        *local* | *return* | *'break '[-0\$\"]* | *'continue '[-0\$\"]*)
         _start=$_start'
-_stoker_is_fatal() {
+# The state is in arrays, which `set -a` does not export.
+_stoker_last=("") _stoker_posix=("") _stoker_loops=("") _stoker_readonly=("") _stoker_dot=("") _stoker_files=(:)
+_stoker_error=("") _stoker_code=(2)
+_stoker_fail() { _stoker_error=("$1"); return 1; }
+_stoker_posix_on() { set -o posix; builtin export -n POSIXLY_CORRECT; _stoker_posix=(on); }
+_stoker_needs_posix() {
   case $_c in
     *[\<\>]\(* | source\ *) false ;;
     .\ *[\(\`=?]*) ;;
@@ -56,8 +62,12 @@ _stoker_is_fatal() {
     *\$\(\(* | exec\ *[\<\>]* | :\ *[\<\>]* | set\ -[!-]*) ;;
     eval\ *) [[ $_c != *\$\(* ]] ;;
     *\$\{*) [[ $_c = *\$\{*([[:alnum:]_])[\ .\{\$]* ]] ;;
-    *) [[ ${_stoker[5]} && $_c != *SIG* || $_c = *=* && $BASH_EXECUTION_STRING = *readonly* ]] ;;
+    *) [[ $_stoker_loops && $_c != *SIG* || $_stoker_readonly && $_c = *=* ]] ;;
   esac
+}
+# Bash expands the words of a loop before the trap runs, so POSIX mode must be on by then.
+_stoker_find_loops() {
+  [[ $1 != *for\ +([[:alnum:]_])\ in\ *([-[:alnum:]_\ ])\$\(\(* ]] || { _stoker_loops=(on); _stoker_posix_on; }
 }
 # Bash takes a word in arithmetic for the name of another variable, and so for 0.
 _stoker_has_numbers() {
@@ -66,44 +76,72 @@ _stoker_has_numbers() {
   [[ $_c != *[\'\''\\]* && $_e != *[={[]* && $_e != *\$\(* ]] || return 0
   for _n in ${_e//[^[:alnum:]_\$#]/ }; do
     [[ $_n = [[:alpha:]_]* && $_n != *[\$#]* ]] && _v=${!_n-} || continue
-    [[ $_v != [[:alpha:]_]*([[:alnum:]_]) || ${!_v+set} ]] || { _stoker[2]="$_n: $_v is not a number"; return 1; }
+    [[ $_v != [[:alpha:]_]*([[:alnum:]_]) || ${!_v+set} ]] || _stoker_fail "$_n: $_v is not a number" || return
   done
 }
-# In another trap, BASH_COMMAND still names the last command.
-_stoker_check() {
-  local _c=$BASH_COMMAND _status=$1 _n; shift
-  [[ $_c != "${_stoker[0]}" || $_c = shift* && ! $(trap -p EXIT) ]] || return 0
-  _stoker[0]=$_c
-  [[ ! ${_stoker[1]} ]] || { set +o posix; shopt -s expand_aliases inherit_errexit; _stoker[1]=; }
-  [[ ${BASH_SOURCE[1]-$BASH_SOURCE} = "$BASH_SOURCE" ]] || return 0
-  if [[ ${_stoker[4]} ]] && ((++_stoker[4] > 500)); then _stoker_posix; _stoker[3]=; return 1; fi
+# Even in POSIX mode, a special builtin may fail in a condition. So a subshell tries it first, unless that would
+# run a command or open a file.
+_stoker_try() {
+  local _words=${_c//> \/dev\/null} _said
+  _words=${_words//>&[12]}
+  [[ ${_words//\$\(\(} != *[\(\`\<\>]* ]] || return 0
+  _said=$(set -- "${@:1:$#-1}"; for _ in 1; do eval "$_c"; done 2>&1 >/dev/null) || _stoker_fail "$_c: failed${_said:+: ${_said##*: }}"
+}
+_stoker_check_builtin() {
   case $_c in
-    shift | shift\ [0-9]) _n=${_c#shift}; (($# > ${_n:-1})) || { _stoker[2]="$_c: too few arguments"; return 1; } ;;
-    local\ *) [[ ${FUNCNAME[1]-} ]] || { _stoker[2]="local: not in a function"; return 1; } ;;
-    return | return\ [0-9\$]*) [[ ${FUNCNAME[1]-} ]] || { _c=${_c#return}; _stoker[3]=${_c:-$_status}; return 1; } ;;
-    unset\ [[:alnum:]_]*) [[ $_c != *[-.]* || $_c = *[[\$]* ]] || { _stoker[2]="$_c: bad variable name"; return 1; } ;;
+    .\ *[\(\`=?]*) _stoker_dot=(on) ;;
+    .\ *) _stoker_add_file "$(_c=${_c#. }; eval "set -- ${_c%%[<>]*}"; printf %s "$1")" ;;
+    local\ *) local _callers=${FUNCNAME[*]:2}; [[ ${_callers//source} = *[[:alnum:]]* ]] || _stoker_fail "local: not in a function" ;;
+    return | return\ [0-9\$]*) [[ ${FUNCNAME[2]-} ]] || { _c=${_c#return}; _stoker_code=("${_c:-$_status}"); false; } ;;
+    shift) (($# > 1)) || _stoker_fail "shift: too few arguments" ;;
+    shift\ * | break\ [!1-9]* | continue\ [!1-9]*) _stoker_try "$@" ;;
+    set\ [-+][!-\ ]*) [[ $_c = set\ [-+]*([aeux])?(o\ pipefail) ]] || _stoker_try "$@" ;;
+    readonly\ *) _stoker_readonly=(on); _stoker_try "$@" ;;
+    unset\ *)
+      [[ $_c != unset\ [[:alnum:]_]*[-.]* || $_c = *[[\$\<\>]* ]] || _stoker_fail "$_c: bad variable name" || return
+      [[ ! $_stoker_readonly ]] || _stoker_try "$@" ;;
     export\ *)
       [[ $_c = export\ @(-|[[:alpha:]_]*([[:alnum:]_])=)* || $_c = *=\(* ]] ||
-        export() { unset -f export; builtin export "$@" || exit 2; } ;;
+        export() { unset -f export; builtin export "$@" || exit 2; }
+      [[ ! $_stoker_readonly ]] || _stoker_try "$@" ;;
   esac
-  [[ $_c != *\$\(\(* ]] || _stoker_has_numbers || return 1
-  ! _stoker_is_fatal "$@" || _stoker_posix
 }
-_stoker_posix() { set -o posix; builtin export -n POSIXLY_CORRECT; _stoker[1]=on; }
-# The last command, whether POSIX mode is on, a message, an exit code, a count of commands, and whether all commands
-# need that mode. `set -a` exports no array.
-_stoker=("" "" "" 2 0 "")
-# The trap slows a long loop. POSIX mode replaces it there, unless that could change what the text does.
-case $BASH_EXECUTION_STRING in *source* | *". "* | ?*eval* | *SIG*) _stoker[4]= ;; esac
+# A file that `.` reads is checked like the text, unless it names bash or only bash can parse it.
+_stoker_add_file() {
+  local _lines
+  [[ -f $1 ]] && _lines=$(<"$1") && [[ $_lines != *@(bash|BASH)* ]] || return 0
+  if /bin/sh -n -- "$1"; then
+    [[ $_stoker_files = *":$1:"* ]] || _stoker_files+=$1:
+    _stoker_find_loops "$_lines"
+  else
+    "$BASH" -O extglob -n -- "$1" || _stoker_fail "$1: syntax error"
+  fi
+}
+# Its arguments are $?, "$@" and $_. In another trap, BASH_COMMAND still names the last command.
+_stoker_check() {
+  local _c=$BASH_COMMAND _status=$1 _file=${BASH_SOURCE[1]-$BASH_SOURCE}; shift
+  [[ $_c != "$_stoker_last" || $_c = shift* && $_file = "${_stoker_last[1]-}" && ! $(trap -p EXIT) ]] || return 0
+  _stoker_last=("$_c" "$_file")
+  [[ ! $_stoker_posix ]] || { set +o posix; shopt -s expand_aliases inherit_errexit; _stoker_posix=(""); }
+# A file whose name could not be expanded twice is known at its first command; if it has none, by $_.
+  [[ ! $_stoker_dot ]] || { _stoker_dot=(""); _stoker_add_file "$_file" && _stoker_add_file "${!#}"; } || return
+  [[ $_file = "$BASH_SOURCE" || $_stoker_files = *":$_file:"* ]] || return 0
+  [[ $_c != @(.|local|return|shift|break|continue|set|readonly|unset|export)?(\ *) ]] || _stoker_check_builtin "$@" || return
+  [[ $_c != *\$\(\(* ]] || _stoker_has_numbers || return
+  ! _stoker_needs_posix "$@" || _stoker_posix_on
+}
+_stoker_exit() {
+  trap - DEBUG
+  [[ ! $_stoker_error ]] || builtin echo "$0: $_stoker_error" >&2
+  eval "exit $_stoker_code"
+}
 # POSIX mode lasts until the next command starts, and bash would refuse these meanwhile.
-_stoker[0]="time -p|function +[[:alnum:]_]+[-.:]|[-.:][[:alnum:]_]+ *\(\)[[:space:]]*[{(]"
-((BASH_VERSINFO * 100 + BASH_VERSINFO[1] > 500)) || _stoker[0]+="|[<>]\("
-[[ -o posix || $BASH_EXECUTION_STRING =~ ${_stoker[0]} ]] || {
+_stoker_refused=("time -p|function +[[:alnum:]_]+[-.:]|[-.:][[:alnum:]_]+ *\(\)[[:space:]]*[{(]")
+((BASH_VERSINFO * 100 + BASH_VERSINFO[1] > 500)) || _stoker_refused+="|[<>]\("
+[[ -o posix || $BASH_EXECUTION_STRING =~ $_stoker_refused ]] || {
   set -T
-# Bash expands the words of a loop before the trap runs, so that mode must be on by then.
-  [[ $BASH_EXECUTION_STRING = *for\ +([[:alnum:]_])\ in\ *([-[:alnum:]_\ ])\$\(\(* ]] && _stoker[5]=on && _stoker_posix
-  trap "{ _stoker_check \$? \"\$@\" \"\$_\"; } 2>/dev/null ||
-    { trap - DEBUG; [[ ! \${_stoker[2]} ]] || builtin echo \"\$0: \${_stoker[2]}\" >&2; eval \"\${_stoker[3]:+exit \${_stoker[3]}}\"; }" DEBUG
+  _stoker_find_loops "$BASH_EXECUTION_STRING"
+  trap "{ _stoker_check \$? \"\$@\" \"\$_\"; } 2>/dev/null || _stoker_exit \"\$@\"" DEBUG
 }'
         ;;
 esac

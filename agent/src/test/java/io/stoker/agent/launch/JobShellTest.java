@@ -83,6 +83,19 @@ class JobShellTest {
             readonly R=1; R=2
             shift
             shift 3
+            n=3; shift $n 2>/dev/null
+            shift $((1 - 1))
+            for k in 1 2; do break 0; done
+            n=0; for k in 1 2; do continue "$n"; done
+            n=1; for k in 1 2; do echo $k; break $n; done
+            readonly U=1; unset U
+            readonly V=1; export V=2
+            readonly W=1; unset A
+            set -o unknown
+            set +o unknown
+            set -Z
+            set -o noglob
+            echo if >bad.sh; . ./bad.sh
             eval 'if'
             eval 'echo $1'
             . ./missing
@@ -105,18 +118,21 @@ class JobShellTest {
                     "f() { %s; echo function; }; f 1",
                     "(%s; echo subshell)",
                     "for j in 1; do\n%s\ndone",
-                    "set -e; %s");
+                    "set -e; %s",
+                    "cat >lib.sh <<'END'\ntrue\n%s\necho file\nEND\n. ./lib.sh || echo or",
+                    "cat >lib.sh <<'END'\ng() {\nif %s; then :; fi\n}\nEND\n. \"$(pwd)/lib.sh\"; g",
+                    "for j in $(seq 300); do :; done\n%s && echo and");
 
     @Test
     void generatedTextsPrintAndFailAsInDash() throws Exception {
         assumeTrue(Path.of("/bin/sh").toRealPath().endsWith("dash"));
         Draws draws = Draws.stream(1, "texts");
-        for (int round = 0; round < 4 * COMMANDS.size(); round++) {
+        for (int round = 0; round < PLACES.size() * COMMANDS.size(); round++) {
             String first = COMMANDS.get(round % COMMANDS.size());
             String second = COMMANDS.get(draws.below(COMMANDS.size()));
             String text =
                     Stream.of(first, second)
-                            .map(PLACES.get(draws.below(PLACES.size()))::formatted)
+                            .map(PLACES.get(round / COMMANDS.size())::formatted)
                             .collect(Collectors.joining("\necho next\n", "", "\necho end"));
 
             assertThat(inJob(text))
@@ -135,6 +151,9 @@ class JobShellTest {
     @ValueSource(
             strings = {
                 "echo 'my-f() { echo f; }; shift 9' >lib.sh; . ./lib.sh; my-f",
+                "echo ': $BASH_VERSION; shift 9' >lib.sh; . ./lib.sh; echo on",
+                "echo 'shift 9' >lib.sh; . ./env.sh; source ./lib.sh; echo on",
+                "set -o pipefail -E; set -- a b; shift $(echo once >>n; echo 1); wc -l <n; rm n",
                 "x=$((1))\nmy-f() { echo f; }\nmy-f",
                 "source a/bin/activate || F=env.sh; . $F; echo $WHICH",
                 "set -a; x=$((1)); env | grep -c -e POSIX -e _stoker; true a && echo $_",

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,6 +51,11 @@ public final class BashWarnings {
     private static final Pattern RANGE =
             Pattern.compile("(-?\\d++|[a-zA-Z])\\.\\.(-?\\d++|[a-zA-Z])(\\.\\.\\d++)?");
 
+    /// The worker tries these commands beforehand, but cannot run a substitution twice.
+    private static final Pattern UNCHECKED_BUILTIN =
+            Pattern.compile(
+                    "(?m)(?:^|[;&|({]|\\b(?:if|then|else|do) ) *+(break|continue|shift|unset|set [-+]o) ++\"?(?:`|\\$\\((?!\\())");
+
     private BashWarnings() {}
 
     public static List<String> of(JobSpec job) {
@@ -57,6 +63,7 @@ public final class BashWarnings {
         List<String> warnings = new ArrayList<>();
         texts.forEach((key, text) ->
                 ShellWords.commands(text).forEach(words -> check(key, words, warnings)));
+        texts.forEach((key, text) -> uncheckedBuiltin(key, text).ifPresent(warnings::add));
         if (!texts.isEmpty()) {
             job.environment().keySet().stream()
                     .filter(OWN_VARIABLES::contains)
@@ -106,6 +113,19 @@ public final class BashWarnings {
                                     "%s: bash expands the braces of %.80s into several words; quote it, or make #!/bin/bash the first line if you want that"
                                             .formatted(key, word.text())));
         }
+    }
+
+    private static Optional<String> uncheckedBuiltin(String key, String text) {
+        boolean unsetCanFail = text.contains("readonly");
+        return UNCHECKED_BUILTIN
+                .matcher(ShellWords.masked(text))
+                .results()
+                .map(found -> found.group(1))
+                .filter(name -> unsetCanFail || !name.equals("unset"))
+                .findFirst()
+                .map(name ->
+                        "%s: bash may go on where `%s` refuses the output of a command, and sh would end; put that output into a variable first"
+                                .formatted(key, name));
     }
 
     /// The words of a loop, paths such as `out/{a,b}` and plain ranges are meant for bash.

@@ -31,8 +31,13 @@ final class ShellWords {
         this.bare = text.toCharArray();
     }
 
+    /// {@return the text as [Word#bare] shows it}
+    static String masked(String text) {
+        return new ShellWords(text).mask();
+    }
+
     static List<List<Word>> commands(String text) {
-        String bare = new ShellWords(text).mask();
+        String bare = masked(text);
         List<List<Word>> commands = new ArrayList<>(List.of(new ArrayList<>()));
         for (Matcher found = WORD_OR_END.matcher(bare); found.find(); ) {
             if ("\n;&|()`".contains(found.group())) {

@@ -73,6 +73,9 @@ class BashWarningsTest {
                 "for GROUPS in 1 2; do :; done",
                 "echo 1 | while read -r UID; do :; done",
                 "export EUID=1",
+                "for i in 1; do break $(cat levels); done",
+                "set -o \"$(cat option)\" && train",
+                "readonly A=1\nunset `cat names`",
                 "grep -E [0-9]{1,3} log"
             })
     void warnsOf(String text) {
@@ -86,6 +89,7 @@ class BashWarningsTest {
                 "for i in {1..3} {a,b}; do echo $RANDOM; done",
                 "SECONDS=0; UID=$(id -u); train RANDOM=1",
                 "f() { echo a,b; }; find . -exec ls {} +",
+                "shift $((OPTIND - 1)); unset $(cat names); echo 'a; shift $(b)'",
                 "#!/bin/sh\necho o={a,b}",
                 "#!/bin/bash\nRANDOM=1",
                 "echo \"${ '\\"
