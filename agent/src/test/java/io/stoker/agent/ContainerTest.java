@@ -200,6 +200,19 @@ class ContainerTest {
     }
 
     @Test
+    void aKillForMemoryIsNamedAlsoWhenTheContainerEndsWithZero() {
+        assumeTrue(agent.isolation().memory(), agent.isolation().note());
+        var limit = new WorkerRequest(GpuRequest.NONE, 0, 64);
+        controller.start(1, 1, 0, inside("tail /dev/zero | cat").withWorker(limit));
+        // The page cache fills the limit too, and nothing is killed for it.
+        controller.start(2, 1, 0, inside("head -c 100000000 /dev/zero >file").withWorker(limit));
+
+        assertThat(controller.awaitExited(1, 1, 0).getMemoryKill()).isTrue();
+        assertThat(controller.log(1, 1, 0)).contains("memory limit of 64 MiB");
+        assertThat(controller.awaitExited(2, 1, 0).getMemoryKill()).isFalse();
+    }
+
+    @Test
     void saysWhereItLookedForAnImage() {
         JobSpec job = AgentProcessTest.script("true");
         controller.start(1, 1, 0, job.withLaunch(job.launch().withImage("large")));

@@ -93,20 +93,26 @@ public record Cell(
 
     /// {@return whether the kernel killed a process of this worker for the memory it used}
     public boolean oomKilled() {
+        return oomKills() > 0;
+    }
+
+    /// {@return how many processes of this worker the kernel killed for the memory they used}
+    public long oomKills() {
         if (oomCounter.isEmpty()) {
-            return false;
+            return 0;
         }
         try {
             return Files.readAllLines(oomCounter.get()).stream()
                     .filter(line -> line.startsWith("oom_kill "))
-                    .anyMatch(line -> Long.parseLong(line.substring(9).strip()) > 0);
+                    .mapToLong(line -> Long.parseLong(line.substring(9).strip()))
+                    .sum();
         } catch (IOException removed) {
-            return false;
+            return 0;
         }
     }
 
     /// {@return whether this worker, with all groups inside its own, ever used all memory it may}
-    /// Version 1 counts what it killed in an inner group only there, and engines remove theirs.
+    /// Under version 1 it is the only sign of a kill in a container that an older agent started.
     public boolean filledMemory() {
         return oomCounter
                 .map(counter -> {

@@ -57,7 +57,10 @@ final class Description {
             json.writeEndObject();
             mounts(json, inside);
             linux(json, inside, hidden);
-            hooks(json, inside.edits().hooks());
+            hooks(
+                    json,
+                    Stream.concat(stayInMemoryGroup(inside), inside.edits().hooks().stream())
+                            .toList());
             json.writeEndObject();
         }
         return bytes.toByteArray();
@@ -243,6 +246,27 @@ final class Description {
                 Stream.concat(MASKED.stream(), Stream.of(hidden.toString())).toList());
         texts(json, "readonlyPaths", READ_ONLY);
         json.writeEndObject();
+    }
+
+    /// Version 1 counts a kill for memory only in the group of its victim, and runc removes the
+    /// container's group at the end. So the container moves back into the group of its worker.
+    private static Stream<ContainerEdits.Hook> stayInMemoryGroup(Container.Inside inside) {
+        // Input that is not read gives runc a SIGPIPE, which it passes on to the program.
+        String move =
+                """
+                while read -r _; do :; done
+                for inner in "$1"/*/cgroup.procs; do
+                  while read -r pid; do echo "$pid" >"$1/cgroup.procs"; done <"$inner"
+                done 2>/dev/null || :
+                """;
+        return inside.mounts().stream()
+                .filter(mount -> mount.target().equals(Path.of("/sys/fs/cgroup/memory")))
+                .map(group ->
+                        new ContainerEdits.Hook(
+                                "prestart",
+                                "/bin/sh",
+                                List.of("sh", "-c", move, "sh", group.source().toString()),
+                                List.of()));
     }
 
     private static void hooks(JsonGenerator json, List<ContainerEdits.Hook> hooks)

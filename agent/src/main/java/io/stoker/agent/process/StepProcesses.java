@@ -108,6 +108,9 @@ public final class StepProcesses {
 
     private static final String DEVICES = "devices";
 
+    /// The file in a part's folder with its worker's count of kills for memory at its start.
+    private static final String EARLIER_KILLS = "earlier-kills";
+
     private record Started(WorkerKey worker, int step) {}
 
     private final Function<WorkerKey, Optional<LiveWorker>> workers;
@@ -200,7 +203,7 @@ public final class StepProcesses {
         } catch (Program.NotRunnable notRunnable) {
             throw new NotStarted(notRunnable.code(), notRunnable.message());
         }
-        Path ranks = createFiles(directory.path(), part, user);
+        Path ranks = createFiles(directory.path(), part, user, worker.cell().oomKills());
         List<String> command =
                 RankStarter.command(
                         new RankStarter.Manner(
@@ -254,9 +257,10 @@ public final class StepProcesses {
     }
 
     /// {@return the folder for the part's tasks}
-    private static Path createFiles(Path folder, Part part, Optional<JobUser> user)
+    private static Path createFiles(Path folder, Part part, Optional<JobUser> user, long kills)
             throws IOException {
         Files.createDirectories(folder);
+        Files.writeString(folder.resolve(EARLIER_KILLS), Long.toString(kills));
         Files.write(folder.resolve(DEVICES), part.devices());
         Files.write(folder.resolve(INPUT), part.input().toByteArray());
         LongVariables.writeStepList(part.environment(), folder);
@@ -363,6 +367,23 @@ public final class StepProcesses {
         return runs
                 ? new Standing.Running()
                 : new Standing.Ended(directory.programCode().orElse(128 + Signals.KILL));
+    }
+
+    /// {@return whether the kernel killed a process of the worker for memory since a part started}
+    public boolean hadMemoryKill(WorkerKey key, int step) {
+        LiveWorker worker = workers.apply(key).orElse(null);
+        long kills = worker == null ? 0 : worker.cell().oomKills();
+        if (worker == null || kills == 0) {
+            return false;
+        }
+        try {
+            Path earlier = worker.directory().step(step).path().resolve(EARLIER_KILLS);
+            return kills
+                    > Long.parseLong(
+                            SmallFile.regularText(earlier, WorkerDirectory.MOST_FILE_BYTES));
+        } catch (IOException | NumberFormatException startedByAnOlderAgent) {
+            return false;
+        }
     }
 
     /// Tells a part to end, or ends it.

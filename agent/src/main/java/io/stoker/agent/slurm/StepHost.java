@@ -170,7 +170,10 @@ final class StepHost {
         return switch (processes.look(key, step)) {
             case StepProcesses.Standing.Unknown() -> standing(StepStanding.State.UNKNOWN);
             case StepProcesses.Standing.Running() -> standing(StepStanding.State.RUNNING);
-            case StepProcesses.Standing.Ended(int code) -> ended(code, "");
+            case StepProcesses.Standing.Ended(int code) ->
+                    ended(code, "").toBuilder()
+                            .setMemoryKill(processes.hadMemoryKill(key, step))
+                            .build();
         };
     }
 

@@ -278,6 +278,12 @@ final class StepRun {
             heardOfMpi(now, part, standing);
         }
         if (whole && standing.getState() == StepStanding.State.ENDED) {
+            if (standing.getMemoryKill()) {
+                ask.show(
+                        "",
+                        "srun: error: %s: Out Of Memory: oom_kill event during step %d; ask for more memory%n"
+                                .formatted(part.host, step));
+            }
             end(now, part, standing.getCode(), standing.getMessage());
         }
     }

@@ -1,6 +1,7 @@
 package io.stoker.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.cli.core.ExitCode;
@@ -328,6 +329,26 @@ class LaunchersIT {
 
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(ran.out()).contains("script my data on 2 nodes", "task 0 of 2", "task 1 of 2");
+    }
+
+    @Test
+    void srunNamesAKillForMemoryOnAnotherNode() throws Exception {
+        Files.writeString(
+                folder.resolve("greedy.sh"),
+                """
+                #!/bin/bash
+                #SBATCH --nodes=2 --gpus-per-node=2 --mem=64M --output=%s/greedy.out
+                srun -N1 -n1 -r1 sh -c 'ulimit -v 500000; tail /dev/zero'
+                srun -N1 -n1 -r1 false
+                true
+                """
+                        .formatted(folder));
+
+        shell().run("submit", "greedy.sh", "--wait");
+
+        String output = Files.readString(folder.resolve("greedy.out"));
+        assumeFalse(output.contains("memory exhausted"), "this machine limits no memory");
+        assertThat(output).containsOnlyOnce("Out Of Memory").contains("during step 0");
     }
 
     @Test

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.WorkerExit;
+import io.stoker.server.port.ScriptCommands;
+import io.stoker.server.slurm.SlurmCommands;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.history.HistoryConfig;
@@ -38,6 +45,34 @@ class LargeEndedJobsTest {
                 .isEqualTo(201);
     }
 
+    private static void assertTheKillForMemoryIsNamed(TestServer server) {
+        String kill = "out of memory: the kernel killed a process of rank 0";
+        assertThat(server.get("/api/v1/jobs/1").body()).contains(kill);
+        assertThat(server.get("/api/v1/jobs/1/efficiency").body()).contains(kill);
+        assertThat(server.get("/api/v1/jobs?state=COMPLETED").body()).contains(kill);
+        var sacct =
+                new ScriptCommands.Question(
+                        server.get("/api/v1/jobs/1").json().at("/spec/user").asText(),
+                        "sacct",
+                        new TreeMap<>(
+                                Map.of(
+                                        "starttime",
+                                        "2020-01-01",
+                                        "format",
+                                        "Reason,SystemComment",
+                                        "parsable2",
+                                        "")),
+                        List.of(),
+                        Optional.empty(),
+                        new TreeMap<>(),
+                        "/",
+                        "",
+                        OptionalLong.empty());
+        assertThat(new SlurmCommands(server.cluster.controller()).answer(sacct))
+                .asString()
+                .contains("OutOfMemory|" + kill);
+    }
+
     @Test
     void isStillShownListedAwaitedAndSubmittedOnce(@TempDir Path data) {
         var cluster =
@@ -56,7 +91,10 @@ class LargeEndedJobsTest {
             server.post("/api/v1/jobs", first, "Idempotency-Key", "k");
             cluster.untilRunning(1);
             cluster.logs.put("1/0", "hello\n");
-            cluster.exit(1, 0, 0);
+            long epoch =
+                    cluster.controller().views().job(1).orElseThrow().attempts().getLast().epoch();
+            WorkerExit killed = WorkerExit.SUCCESS.withMemoryKill(true);
+            cluster.ask(at -> new Command.ReportWorkerExited(at, 1, epoch, 0, killed));
             JobSpec large =
                     cluster.controller().views().job(1).orElseThrow().spec().toBuilder()
                             .externalId(Optional.empty())
@@ -75,6 +113,7 @@ class LargeEndedJobsTest {
                     .hasSize(51);
             assertThat(server.get("/api/v1/jobs/1").json().at("/status/state").asText())
                     .isEqualTo("COMPLETED");
+            assertTheKillForMemoryIsNamed(server);
             assertThat(server.get("/api/v1/jobs/1/logs").body()).contains("hello");
             assertThat(server.get("/api/v1/jobs/1/events").body()).contains("JobSubmitted");
             assertThat(server.get("/tasks/first").status()).isEqualTo(200);
