@@ -34,7 +34,7 @@ class ClockStepsTest {
     }
 
     @Test
-    void stepsBeforeAndBetweenRestartsAreKnownUntilAReboot(@TempDir Path folder) throws Exception {
+    void stepsBeforeAndBetweenRestartsAreKnown(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("clock"), "damaged");
         steps.resume(file, "boot");
         step = 10 * DAY;
@@ -48,7 +48,31 @@ class ClockStepsTest {
         assertThat(next.forwardPast(0)).isEqualTo(30 * DAY);
         assertThat(next.forwardPast(10 * DAY)).isEqualTo(20 * DAY);
         assertThat(restarted(file, "boot").extend(7 * DAY)).isEqualTo(37 * DAY);
-        assertThat(restarted(file, "next boot").extend(7 * DAY)).isEqualTo(7 * DAY);
+        assertThat(restarted(file, "next boot").extend(7 * DAY)).isEqualTo(37 * DAY);
+    }
+
+    @Test
+    void aClockThatIsYearsAheadAfterARebootAgesNothing(@TempDir Path folder) {
+        Path file = folder.resolve("clock");
+        steps.resume(file, "first");
+        passed = 50 * DAY;
+        steps.extend(DAY);
+        passed = 0;
+        step = (50 + 3_650) * DAY;
+
+        ClockSteps next = restarted(file, "second");
+        assertThat(next.extend(400 * DAY)).isEqualTo((400 + 3_650) * DAY);
+        assertThat(next.forwardPast(0)).as("it may have been downtime").isZero();
+        assertThat(next.count()).isZero();
+
+        passed = 2 * DAY;
+        next.extend(DAY);
+        passed = 0;
+        step += 2 * DAY + 600_000;
+
+        ClockSteps third = restarted(file, "third");
+        assertThat(third.extend(400 * DAY)).isEqualTo((400 + 3_650) * DAY);
+        assertThat(third.extend(DAY)).as("what was there before is due by now").isEqualTo(DAY);
     }
 
     @Test
