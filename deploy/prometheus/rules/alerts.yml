@@ -174,11 +174,17 @@ groups:
           summary: "The disk of a {{ $labels.kind }} has less than 5 % free, says {{ $labels.instance }}"
           runbook: docs/operate/alerts.md#stokerdiskalmostfull
       - alert: StokerResultsDeletedEarly
-        expr: time() - stoker_early_deletion_timestamp_seconds < 3600
+        expr: time() - stoker_early_deletion_timestamp_seconds{kind="results"} < 3600
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} has deleted logs, outputs or checkpoints before their time"
           runbook: docs/operate/alerts.md#stokerresultsdeletedearly
+      - alert: StokerCachesDeletedEarly
+        expr: time() - stoker_early_deletion_timestamp_seconds{kind!="results"} < 3600
+        labels: {severity: info}
+        annotations:
+          summary: "{{ or $labels.node $labels.instance }} has deleted unused {{ $labels.kind }} files before their time"
+          runbook: docs/operate/alerts.md#stokercachesdeletedearly
       - alert: StokerPoolCannotResize
         expr: stoker_pool_consecutive_failures >= 3 and on (instance) stoker_leader == 1
         for: 10m

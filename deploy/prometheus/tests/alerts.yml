@@ -189,10 +189,18 @@ tests:
   - name: StokerResultsDeletedEarly
     interval: 1m
     input_series:
-      - {series: 'stoker_early_deletion_timestamp_seconds{node="n1"}', values: _x5 300x70}
+      - {series: 'stoker_early_deletion_timestamp_seconds{node="n1",kind="results"}', values: _x5 300x70}
     promql_expr_test:
       - {eval_time: 4m, expr: *firing, exp_samples: []}
       - {eval_time: 7m, expr: *firing, exp_samples: [{labels: '{alertname="StokerResultsDeletedEarly"}', value: 1}]}
+      - {eval_time: 70m, expr: *firing, exp_samples: []}
+  - name: StokerCachesDeletedEarly
+    interval: 1m
+    input_series:
+      - {series: 'stoker_early_deletion_timestamp_seconds{kind="uploads"}', values: _x5 300x70}
+    promql_expr_test:
+      - {eval_time: 4m, expr: *firing, exp_samples: []}
+      - {eval_time: 7m, expr: *firing, exp_samples: [{labels: '{alertname="StokerCachesDeletedEarly"}', value: 1}]}
       - {eval_time: 70m, expr: *firing, exp_samples: []}
   - name: StokerPoolCannotResize
     interval: 1m

@@ -185,8 +185,7 @@ public final class Agent implements AutoCloseable {
                         new EndedFolders(directories, config.outputs()),
                         processes.setups(),
                         running,
-                        this::say,
-                        vitals::deletedEarly);
+                        this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), cgroups, this::tell);
         this.link =
                 new Link(
@@ -259,6 +258,8 @@ public final class Agent implements AutoCloseable {
                         new WorkerSignals(processes, inside, lease.table(), this::tell),
                         stalls);
         Periodic.schedule(pruner, oldFiles::ask, 30, 600, TimeUnit.SECONDS);
+        var room = new RoomCheck(directory.path(), running, oldFiles::ask, vitals::deletedEarly);
+        Periodic.schedule(pruner, room::look, 1, 1, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
     }
 

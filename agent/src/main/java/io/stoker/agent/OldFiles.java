@@ -20,14 +20,12 @@ import org.slf4j.LoggerFactory;
 /// which jobs have ended, and its clock is a second opinion on what is old.
 ///
 /// @param running a live view of the agent's workers
-/// @param deletedEarly hears that a result was deleted before its time
 record OldFiles(
         Retention retention,
         EndedFolders folders,
         SetupCache setups,
         Set<WorkerKey> running,
-        Consumer<FromAgent> controller,
-        Runnable deletedEarly) {
+        Consumer<FromAgent> controller) {
     private static final Logger LOG = LoggerFactory.getLogger(OldFiles.class);
 
     void ask() {
@@ -57,11 +55,9 @@ record OldFiles(
         attempt("jobs", () -> folders.prune(ended.getJobsList(), now, this::busy, DiskSpace::of));
     }
 
-    private void attempt(String whose, Callable<Integer> pruning) {
+    private void attempt(String whose, Callable<?> pruning) {
         try {
-            if (pruning.call() > 0) {
-                deletedEarly.run();
-            }
+            pruning.call();
         } catch (Exception keptForNow) {
             LOG.warn("old files of {} could not be deleted: {}", whose, keptForNow.toString());
         }

@@ -29,6 +29,7 @@ import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.NotReady;
 import io.stoker.protocol.proto.ToAgent;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +68,7 @@ final class Vitals implements AutoCloseable {
     private final Supplier<Set<WorkerKey>> running;
     private final SiteChecks checks;
     private final DiskCheck disk;
-    private volatile long deletedEarlyAt;
+    private volatile Map<String, Long> deletedEarlyAt = Map.of();
     private final AgentConfig config;
     private final GpuWatch watch;
     private final NodeDescription describer;
@@ -217,12 +218,12 @@ final class Vitals implements AutoCloseable {
         return disk.space();
     }
 
-    void deletedEarly() {
-        deletedEarlyAt = System.currentTimeMillis();
+    void deletedEarly(Map<String, Long> times) {
+        deletedEarlyAt = times;
     }
 
-    /// {@return when this agent last deleted a result before its time, 0 for never}
-    long deletedEarlyAt() {
+    /// {@return when this node last deleted each kind of files before their time}
+    Map<String, Long> deletedEarlyAt() {
         return deletedEarlyAt;
     }
 

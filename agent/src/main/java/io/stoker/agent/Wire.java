@@ -242,7 +242,7 @@ final class Wire {
                         .setDiskStallMillis(stalls.diskMillis())
                         .setDiskFreeBytes(vitals.disk().freeBytes())
                         .setDiskTotalBytes(vitals.disk().totalBytes())
-                        .setDeletedEarlyAt(vitals.deletedEarlyAt())
+                        .putAllDeletedEarlyAt(vitals.deletedEarlyAt())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
                         .setMemoryUsedBytes(readings.host().memoryUsedBytes());
         vitals.use().describe(out);

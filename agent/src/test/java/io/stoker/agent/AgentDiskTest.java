@@ -8,11 +8,13 @@ import io.stoker.agent.sandbox.Confinement;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRequest;
+import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.WorkerExited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,9 +68,7 @@ class AgentDiskTest {
         assertThat(exited.getCause()).isEqualTo("USER_ERROR");
         assertThat(exited.getMessage()).contains("asked for 8 MiB", "scratch");
         assertThat(controller.log(1, 1, 0)).startsWith("filling\n").contains("asked for 8 MiB");
-        TestWaits.await()
-                .untilAsserted(() ->
-                        assertThat(directory.resolve("workers/1.1.0/work/big")).doesNotExist());
+        assertThat(directory.resolve("workers/1.1.0/work/big")).as("the disk has room").exists();
     }
 
     @Test
@@ -97,6 +97,34 @@ class AgentDiskTest {
             Files.createFile(go);
             assertThat(controller.awaitExited(2, 1, 0).getCode()).isZero();
             assertThat(controller.log(2, 1, 0)).isEqualTo("fine\n");
+            controller.await(
+                    "the early deletion",
+                    said -> said.getHeartbeat().containsDeletedEarlyAt("results"));
+        } finally {
+            stopAgent();
+            agent = null;
+            run("umount", "-l", directory);
+        }
+    }
+
+    @Test
+    void sparesALargeWorkerWhenSomethingElseFillsTheDisk() throws Exception {
+        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", directory), "no mounts");
+        try {
+            start(AgentConfig.of("node-1", directory.resolve("agent")));
+            // The pause lets the agent see that the disk has room after the worker has written.
+            String large = "head -c 45500000 /dev/zero >big; sleep 2.5; echo written; sleep 1000";
+            controller.start(1, 1, 0, AgentProcessTest.script(large));
+            controller.awaitRunning(1, "written");
+            long rest = directory.toFile().getUsableSpace() - 800_000;
+            Files.write(directory.resolve("other"), new byte[(int) rest]);
+
+            TestWaits.await()
+                    .during(Duration.ofSeconds(6))
+                    .until(() -> controller.said().stream().noneMatch(FromAgent::hasExited));
+
+            assertThat(controller.said()).as("a clean-up began").anyMatch(FromAgent::hasJobFolders);
+            assertThat(directory.resolve("agent/workers/1.1.0/work/big")).exists();
         } finally {
             stopAgent();
             agent = null;

@@ -3,6 +3,7 @@ package io.stoker.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
+import io.stoker.agent.cleanup.Deletions;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.SaveReason;
@@ -161,8 +162,10 @@ class CheckpointNoticeTest {
     @Test
     void goesOnFromWhatTheControllerNamesWhenThisNodeSeesIt() throws Exception {
         Path model = Files.writeString(directory.resolve("model"), "weights");
+        new Deletions(directory.resolve("workers"))
+                .note(directory.resolve("checkpoint-store/3"), "its checkpoints", "for room");
         String script = "echo \"[$STOKER_RESUME_FROM] $STOKER_CHECKPOINT_INTERVAL_SECONDS\"";
-        for (int job = 1; job <= 2; job++) {
+        for (int job = 1; job <= 3; job++) {
             Recovery.Builder recovery =
                     Recovery.newBuilder()
                             .setPath(job == 1 ? model.toString() : "/not/here")
@@ -188,5 +191,7 @@ class CheckpointNoticeTest {
         assertThat(controller.log(2, 1, 0))
                 .contains("checkpoint of step 7 was lost with node node-2")
                 .endsWith("[] 184\n");
+        assertThat(controller.log(3, 1, 0))
+                .containsPattern("deleted its checkpoints at 20.*Z, for room; it starts anew");
     }
 }

@@ -15,6 +15,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.AgentsGrpc;
+import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.HeartbeatSeen;
 import io.stoker.protocol.proto.LogChunk;
@@ -170,6 +171,11 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
             case STARTED -> seen(message.getStarted().getReport(), out);
             case EXITED -> seen(message.getExited().getReport(), out);
             case CHECKPOINT -> seen(message.getCheckpoint().getNumber(), out);
+            case JOB_FOLDERS ->
+                    out.onNext(
+                            ToAgent.newBuilder()
+                                    .setEndedJobs(EndedJobs.getDefaultInstance())
+                                    .build());
             case FAULT, LOG, LINES, MESSAGE_NOT_SET -> {}
         }
         notifyAll();

@@ -140,6 +140,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                         Thread.ofPlatform().daemon().name("stoker-chunks-", 0).factory(),
                         InstantSource.system());
         store.replaceableWorkers(origin -> worker(origin).replaceableRank().isPresent());
+        store.users(origin -> worker(origin).user().orElse(""));
         this.queue = new SavedQueue(settings.data().resolve("checkpoint-queue"));
         this.background =
                 new ScheduledThreadPoolExecutor(

@@ -3,6 +3,8 @@ package io.stoker.agent.cleanup;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.Trees;
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.edge.EarlyDeletions;
+import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction;
 import io.stoker.model.edge.Eviction.Item;
 import io.stoker.model.edge.Eviction.Kind;
@@ -30,6 +32,15 @@ public final class Cleanup {
 
     private final DiskUse use = new DiskUse();
     private final List<Item<Target>> items = new ArrayList<>();
+    private final EarlyDeletions early;
+    private final Subject caches;
+
+    /// @param data the agent's directory
+    /// @param caches what the metric calls the items that are no results
+    public Cleanup(Path data, Subject caches) {
+        this.early = new EarlyDeletions(data);
+        this.caches = caches;
+    }
 
     /// Deletes folders.
     @FunctionalInterface
@@ -75,9 +86,32 @@ public final class Cleanup {
         use.finish();
         long lackingBytes = disk.shortOf(0);
         long usedBytes = Eviction.bytes(items);
-        String why =
-                "early, because such files took %s there and %s allows %s"
-                        .formatted(size(usedBytes), setting, size(limitBytes));
+        int results =
+                deleteDownTo(
+                        limitBytes,
+                        lackingBytes,
+                        "early, because such files took %s there and %s allows %s"
+                                .formatted(size(usedBytes), setting, size(limitBytes)));
+        if (Eviction.bytes(items) > limitBytes) {
+            LOG.warn(
+                    "{} allows {}, but {} stay: too much of that is in use, has keepOutputs or cannot be deleted",
+                    setting,
+                    size(limitBytes),
+                    size(Eviction.bytes(items)));
+        }
+        if (disk.nearlyFull()) {
+            // Caches go within their limit too, before a worker is stopped for the disk.
+            items.replaceAll(one -> one.kind() == Kind.RESULT ? pinned(one) : one);
+            deleteDownTo(
+                    usedBytes - lackingBytes,
+                    lackingBytes - (usedBytes - Eviction.bytes(items)),
+                    "early, because the disk was nearly full");
+        }
+        return results;
+    }
+
+    private int deleteDownTo(long limitBytes, long lackingBytes, String why) throws IOException {
+        long usedBytes = Eviction.bytes(items);
         int results = 0;
         for (boolean done = false; !done; ) {
             done = true;
@@ -86,30 +120,22 @@ public final class Cleanup {
             for (Item<Target> one : Eviction.choose(items, limitBytes, lackingBytes - freedBytes)) {
                 if (!one.subject().deleter().delete(why)) {
                     // The rest was chosen on the assumption that this one goes.
-                    pin(one);
+                    items.set(items.indexOf(one), pinned(one));
                     done = false;
                     break;
                 }
                 gone.add(one);
                 results += one.kind() == Kind.RESULT ? 1 : 0;
+                early.note(one.kind() == Kind.RESULT ? Subject.RESULTS : caches);
                 LOG.warn("deleted {} of {} {}", one.subject().folders(), one.account(), why);
             }
             items.removeIf(gone::contains);
         }
-        if (Eviction.bytes(items) > limitBytes) {
-            LOG.warn(
-                    "{} allows {}, but {} stay: too much of that is in use, has keepOutputs or cannot be deleted",
-                    setting,
-                    size(limitBytes),
-                    size(Eviction.bytes(items)));
-        }
         return results;
     }
 
-    private void pin(Item<Target> one) {
-        items.set(
-                items.indexOf(one),
-                new Item<>(one.subject(), one.account(), Kind.PINNED, one.usedAt(), one.blocks()));
+    private static Item<Target> pinned(Item<Target> one) {
+        return new Item<>(one.subject(), one.account(), Kind.PINNED, one.usedAt(), one.blocks());
     }
 
     /// {@return whether a time to keep is over, apart from steps of the clock}

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// Remembers for a year when and why a job's files were deleted. The folder `deleted` has a file
 /// for each thousand jobs, with lines of a path, a tab and the explanation. Safe for any thread.
 ///
-/// @param workers where the workers' directories are
+/// @param workers where the workers' directories are, or another folder beside that
 public record Deletions(Path workers) {
     private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
     private static final long KEEP_MILLIS = 365 * 86_400_000L;
@@ -35,7 +35,7 @@ public record Deletions(Path workers) {
 
     /// A folder of a job or of a worker, or a path in it.
     private static final Pattern OF_JOB =
-            Pattern.compile("[a-z]+/(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+)?(?:[/\\t].*)?");
+            Pattern.compile("[a-z-]+/(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+)?(?:[/\\t].*)?");
 
     /// {@return the reason for a deletion at its time}
     public static String after(long keepMillis, String setting) {
@@ -101,6 +101,11 @@ public record Deletions(Path workers) {
         } catch (IOException | UncheckedIOException unreadable) {
             return Optional.empty();
         }
+    }
+
+    /// {@return when and why the checkpoint store deleted a job's last checkpoint}
+    public Optional<String> explainCheckpoints(long jobId) {
+        return explain(workers.resolveSibling("checkpoint-store").resolve(Long.toString(jobId)));
     }
 
     /// Forgets the jobs whose numbers are given out again.

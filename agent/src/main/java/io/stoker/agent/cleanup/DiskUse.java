@@ -51,6 +51,21 @@ public final class DiskUse {
         return blocks.values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /// {@return the blocks of a folder's files that have changed since a time} A new hard link
+    /// changes a file too, so files with several do not count.
+    public static long changedBytes(Path folder, long sinceAt) {
+        long[] bytes = {0};
+        walk(
+                List.of(folder),
+                List.of(),
+                file ->
+                        bytes[0] +=
+                                file.links() == 1 && file.changedAt() >= sinceAt
+                                        ? file.bytes()
+                                        : 0);
+        return bytes[0];
+    }
+
     /// {@return the blocks of these folders, which lack those of linked files until [#finish]}
     Map<Object, Long> measure(List<Path> folders, Collection<Path> except) {
         Map<Object, Long> blocks = new HashMap<>(2);

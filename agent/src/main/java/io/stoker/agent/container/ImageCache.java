@@ -2,6 +2,8 @@ package io.stoker.agent.container;
 
 import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.edge.EarlyDeletions;
+import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,12 +12,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The unpacked images of batch jobs, in a folder for each account. `images.sh` keeps an account
 /// within the limit, with that account's rights; [#prune] keeps all of them together within it.
 /// Safe for any thread.
 public final class ImageCache {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageCache.class);
     private static final String FILES = "files";
+
+    /// `images.sh` makes this file when it deletes an image to make room for another.
+    private static final String DELETED = ".deleted-early";
 
     private final Path top;
     private final long limitMib;
@@ -52,8 +60,14 @@ public final class ImageCache {
         if (!Files.isDirectory(top)) {
             return;
         }
-        var cleanup = new Cleanup();
+        var cleanup = new Cleanup(top.resolveSibling(""), Subject.IMAGES);
         for (Path account : list(top)) {
+            if (account.resolve(FILES).resolve(DELETED).toFile().delete()) {
+                new EarlyDeletions(top.resolveSibling("")).note(Subject.IMAGES);
+                LOG.warn(
+                        "deleted unused images of uid {} early, because a new one did not fit into nodeImageCache or the disk",
+                        account.getFileName());
+            }
             cleanup.add(
                     Cleanup.Target.ofCache(account, this::moveIfUnused),
                     "uid " + account.getFileName(),

@@ -32,6 +32,9 @@ public final class NodeUploads {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUploads.class);
     private static final int TRIES = 3;
 
+    /// Shorter than on controllers, from which a node can fetch an upload again.
+    private static final long KEEP_MILLIS = TimeUnit.HOURS.toMillis(24);
+
     private final UploadStore store;
     private final Map<UploadStore.Key, CompletableFuture<Boolean>> fetching =
             new ConcurrentHashMap<>();
@@ -54,7 +57,7 @@ public final class NodeUploads {
 
     private void sweep() {
         try {
-            store.sweep(UploadStore.KEEP_MILLIS);
+            store.sweep(KEEP_MILLIS);
         } catch (IOException | UncheckedIOException failed) {
             LOG.warn("old uploads could not be deleted: {}", failed.toString());
         }

@@ -48,6 +48,16 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         return directories.outputs().resolve(Asked.of(argument).outputs());
     }
 
+    /// {@return the path of that folder, and if it is missing a second word that says why}
+    public String[] locate(String argument) {
+        Path folder = folder(argument);
+        if (!Files.notExists(folder)) {
+            return new String[] {folder.toString()};
+        }
+        String why = directories.deletions().explain(folder).orElse("the folder does not exist");
+        return new String[] {folder.toString(), why};
+    }
+
     /// Deletes the job's `STOKER_OUTPUT_DIR` and its workers' own working directories, and returns
     /// the former's path.
     public Path delete(WorkerKey key, String argument) throws IOException {

@@ -18,6 +18,8 @@ public record DiskSpace(long freeBytes, long totalBytes, long freeInodes, long t
     private static final long MAX_RESERVE_INODES = 1_000;
     private static final int RESERVE_PART = 100;
     private static final int ROOM_PART = 20;
+    private static final long MAX_NEARLY_FULL_BYTES = 2L << 30;
+    private static final int NEARLY_FULL_PART = 50;
 
     /// Java's `FileStore` knows no inodes.
     private static final MethodHandle STATVFS =
@@ -42,6 +44,16 @@ public record DiskSpace(long freeBytes, long totalBytes, long freeInodes, long t
     /// until `StokerDiskAlmostFull` fires.
     public long shortOf(long bytes) {
         return Math.max(0, totalBytes / ROOM_PART + bytes - freeBytes);
+    }
+
+    /// {@return whether running workers are about to fail for lack of space}
+    public boolean nearlyFull() {
+        return freeBytes < nearlyFullBytes();
+    }
+
+    /// {@return the free space below which the disk is nearly full}
+    public long nearlyFullBytes() {
+        return Math.min(MAX_NEARLY_FULL_BYTES, totalBytes / NEARLY_FULL_PART);
     }
 
     /// {@return what is too scarce for new work: `space`, `inodes`, or empty}

@@ -17,6 +17,7 @@ import java.util.Optional;
 /// What `statx` says of a file. Java's attributes have only its length, which includes holes.
 ///
 /// @param bytes of its allocated blocks
+/// @param changedAt of its last change; unlike `modifiedAt`, `tar` and `cp -p` cannot set it
 /// @param mountPoint known from Linux 5.8
 public record Inode(
         long device,
@@ -24,6 +25,7 @@ public record Inode(
         int links,
         long bytes,
         long modifiedAt,
+        long changedAt,
         boolean directory,
         boolean mountPoint) {
     private static final int AT_FDCWD = -100;
@@ -53,13 +55,17 @@ public record Inode(
                             struct.get(JAVA_LONG, 32),
                             struct.get(JAVA_INT, 16),
                             struct.get(JAVA_LONG, 48) * 512,
-                            struct.get(JAVA_LONG, 112) * 1_000
-                                    + struct.get(JAVA_INT, 120) / 1_000_000,
+                            millis(struct, 112),
+                            millis(struct, 96),
                             (struct.get(JAVA_SHORT, 28) & 0xf000) == 0x4000,
                             (struct.get(JAVA_LONG, 8) & MOUNT_ROOT) != 0));
         } catch (Throwable bug) {
             throw new IllegalStateException("statx could not be called", bug);
         }
+    }
+
+    private static long millis(MemorySegment struct, int offset) {
+        return struct.get(JAVA_LONG, offset) * 1_000 + struct.get(JAVA_INT, offset + 8) / 1_000_000;
     }
 
     /// {@return one character for each byte of the name} Only its URI keeps bytes that are no text.

@@ -1,31 +1,28 @@
 package io.stoker.agent.process;
 
-import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.cleanup.DiskUse;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.workdir.DiskNote;
-import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Ends workers whose folders outgrow the scratch space they asked for, and, when the disk is
-/// nearly full, the one that filled most of it.
+/// nearly full, the one that wrote most of what filled it. It deletes nothing: their files are then
+/// those of any ended worker.
 ///
 /// Looking costs one question to the file system. Folders are measured, in the background and with
 /// the lowest priority, only when the disk has filled by as much as the worker nearest to its limit
@@ -36,13 +33,9 @@ final class DiskWatch {
     private static final long LOOK_MILLIS = 1_000;
     private static final long MEASURE_MILLIS = 60_000;
     private static final long MEASURE_FULL_MILLIS = 5_000;
-    private static final long MOST_KEPT_FREE = 2L << 30;
 
-    /// The part of a disk that is kept free, and the part that a worker must have filled to be the
-    /// one to blame.
-    private static final int KEPT_FREE_PART = 50;
-
-    private static final int TO_BLAME_PART = 10;
+    /// The clean-up of caches gets this long to make room.
+    private static final long CLEAN_UP_MILLIS = 3_000;
 
     private final Path workers;
     private final StopSignals stops;
@@ -52,6 +45,8 @@ final class DiskWatch {
     private long lookedAt = Long.MIN_VALUE / 2;
     private long measuredAt = Long.MIN_VALUE / 2;
     private long freeThen;
+    private long fullSince = Long.MAX_VALUE;
+    private DiskBlame blame = new DiskBlame(System.currentTimeMillis(), System.currentTimeMillis());
 
     /// @param workers the folder that holds the workers' folders
     DiskWatch(Path workers, StopSignals stops) {
@@ -68,25 +63,28 @@ final class DiskWatch {
         limits.keySet().retainAll(live.keySet());
         live.forEach((key, worker) ->
                 limits.computeIfAbsent(key, _ -> DiskNote.of(worker.directory()).limitMib() << 20));
-        try {
-            FileStore disk = Files.getFileStore(workers);
-            long free = disk.getUsableSpace();
-            boolean full = free < Math.min(MOST_KEPT_FREE, disk.getTotalSpace() / KEPT_FREE_PART);
-            long pause = full ? MEASURE_FULL_MILLIS : MEASURE_MILLIS;
-            boolean limited = limits.values().stream().anyMatch(limit -> limit > 0);
-            boolean due = nowMillis - measuredAt >= pause && (full || limited);
-            if (due || limited && freeThen - free >= leastLeft()) {
-                measuredAt = nowMillis;
-                freeThen = free;
-                measuring.set(true);
-                long toBlame = full ? disk.getTotalSpace() / TO_BLAME_PART : Long.MAX_VALUE;
-                Map<WorkerKey, LiveWorker> now = Map.copyOf(live);
-                Map<WorkerKey, Long> may = Map.copyOf(limits);
-                Thread.startVirtualThread(() -> measure(now, may, toBlame));
-            }
-        } catch (IOException unknown) {
-            LOG.warn("free disk space is not known: {}", unknown.toString());
+        DiskSpace disk = DiskSpace.of(workers);
+        long free = disk.freeBytes();
+        blame = blame.after(disk, System.currentTimeMillis());
+        fullSince = disk.nearlyFull() ? Math.min(fullSince, nowMillis) : Long.MAX_VALUE;
+        boolean full = fullSince <= nowMillis - CLEAN_UP_MILLIS;
+        if (isDue(nowMillis, full, free)) {
+            measuredAt = nowMillis;
+            freeThen = free;
+            measuring.set(true);
+            long toBlame = full ? DiskBlame.minBytes(disk) : Long.MAX_VALUE;
+            DiskBlame rule = blame;
+            Map<WorkerKey, LiveWorker> now = Map.copyOf(live);
+            Map<WorkerKey, Long> may = Map.copyOf(limits);
+            Thread.startVirtualThread(() -> measure(now, may, toBlame, rule));
         }
+    }
+
+    private boolean isDue(long nowMillis, boolean full, long free) {
+        long pause = full ? MEASURE_FULL_MILLIS : MEASURE_MILLIS;
+        boolean limited = limits.values().stream().anyMatch(limit -> limit > 0);
+        return nowMillis - measuredAt >= pause && (full || limited)
+                || limited && freeThen - free >= leastLeft();
     }
 
     private long leastLeft() {
@@ -97,7 +95,11 @@ final class DiskWatch {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private void measure(Map<WorkerKey, LiveWorker> live, Map<WorkerKey, Long> may, long toBlame) {
+    private void measure(
+            Map<WorkerKey, LiveWorker> live,
+            Map<WorkerKey, Long> may,
+            long toBlame,
+            DiskBlame rule) {
         try {
             Map<WorkerKey, Long> found = new HashMap<>();
             Map<String, Long> folders = sizes(live.values());
@@ -119,13 +121,21 @@ final class DiskWatch {
                                     .formatted(bytes >> 20, limit >> 20));
                 }
             });
-            Optional<Map.Entry<WorkerKey, Long>> largest =
-                    found.entrySet().stream().max(Comparator.comparingLong(Map.Entry::getValue));
-            largest.filter(one -> one.getValue() >= toBlame)
+            DiskSpace disk = DiskSpace.of(workers);
+            Map<LiveWorker, Long> written = new IdentityHashMap<>();
+            live.forEach((key, worker) -> {
+                // One that asked for its space is judged by that alone.
+                if (found.getOrDefault(key, 0L) >= toBlame && may.getOrDefault(key, 0L) == 0) {
+                    written.put(worker, rule.writtenBytes(worker.directory().path(), disk));
+                }
+            });
+            written.entrySet().stream()
+                    .max(Map.Entry.comparingByValue())
+                    .filter(one -> one.getValue() > 0 && disk.nearlyFull())
                     .ifPresent(one ->
                             end(
-                                    live.get(one.getKey()),
-                                    "this node's disk was full, and it had filled %d MiB, more than any other; save elsewhere, or less"
+                                    one.getKey(),
+                                    "this node's disk was full, and it had written %d MiB while the disk filled, more than any other; save elsewhere, or less"
                                             .formatted(one.getValue() >> 20)));
         } catch (IOException unknown) {
             LOG.warn("workers' folders could not be measured: {}", unknown.toString());
@@ -164,20 +174,5 @@ final class DiskWatch {
                 .filter(pair -> pair.length == 2)
                 .forEach(pair -> sizes.put(pair[1], Long.parseLong(pair[0]) << 10));
         return sizes;
-    }
-
-    /// Gives back the disk that a worker had no right to. What it printed stays.
-    static void clear(WorkerDirectory directory) {
-        if (DiskNote.of(directory).why().isEmpty()) {
-            return;
-        }
-        var deletions = new Deletions(directory.path().resolveSibling(""));
-        for (Path folder :
-                List.of(directory.work(), directory.temporary(), directory.container())) {
-            deletions.delete(
-                    folder,
-                    "the worker's working directory",
-                    "because the worker filled too much of the disk");
-        }
     }
 }

@@ -505,7 +505,6 @@ public final class ProcessWorkers implements AutoCloseable {
         releaseFiles(key);
         stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
-        attempt(key, () -> DiskWatch.clear(worker.directory()));
         probes.forget(key);
         attachments.forget(key);
         asking.remove(key);

@@ -487,7 +487,7 @@ record WorkerLaunch(
 
     /// The controller's record says what to go on from, not what happens to lie here. Where nodes
     /// keep checkpoints, its newest may have been lost with its node.
-    private static String resumeFrom(
+    private String resumeFrom(
             Order.StartWorker order, Optional<Restored> restored, WorkerDirectory directory)
             throws IOException {
         Order.Recovery newest = order.recovery();
@@ -510,7 +510,12 @@ record WorkerLaunch(
                                 .formatted(step, newest.node())
                         : "its checkpoint%s is %s on node %s, which this node does not see; it starts anew. Save where all nodes can read"
                                 .formatted(step, newest.path(), newest.node());
-        directory.explain(why);
+        directory.explain(
+                directories
+                        .deletions()
+                        .explainCheckpoints(order.jobId())
+                        .map(deleted -> deleted + "; it starts anew")
+                        .orElse(why));
         return "";
     }
 }

@@ -8,6 +8,7 @@ import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.SetupCommand;
@@ -171,7 +172,7 @@ public final class SetupCache {
         }
         List<Path> used = inUse(runs);
         used.forEach(one -> one.toFile().setLastModified(now));
-        var cleanup = new Cleanup();
+        var cleanup = new Cleanup(directories.workers().resolveSibling(""), Subject.SETUP);
         for (Path entry : list(top)) {
             var target = Cleanup.Target.ofCache(entry, (from, to) -> moveIfUnused(from, to, runs));
             long usedAt = entry.toFile().lastModified();

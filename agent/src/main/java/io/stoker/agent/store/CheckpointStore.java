@@ -10,6 +10,7 @@ import io.stoker.agent.store.disk.LocalDisk;
 import io.stoker.agent.store.disk.Opening;
 import io.stoker.agent.store.disk.OwnedFiles;
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.protocol.proto.CheckpointEntry;
 import io.stoker.protocol.proto.CheckpointFile;
 import io.stoker.protocol.proto.CheckpointManifest;
@@ -20,15 +21,16 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// The checkpoints that this node keeps. A checkpoint is either whole here or not there: its
 /// manifest is written last, and names everything by its hash. Safe for use by several threads.
@@ -44,6 +46,9 @@ public final class CheckpointStore {
     /// Looks at a checkpoint that somebody writes to all the time.
     private static final int MOST_LOOKS = 100;
 
+    private static final String EXPIRED =
+            "because they stay for an hour after a job's end, or three days after a failure or a time limit";
+
     private final Shelves shelves;
     private final Overflow overflow;
     private final StoreSettings settings;
@@ -55,6 +60,7 @@ public final class CheckpointStore {
     private final Object signing = new Object();
     private final Tally tally = new Tally();
     private volatile Predicate<Origin> replaceable = _ -> false;
+    private volatile Function<Origin, String> users = _ -> "";
 
     CheckpointStore(
             Disk disk,
@@ -232,6 +238,7 @@ public final class CheckpointStore {
                                     .setParts(origin.parts())
                                     .setSavedAtMillis(clock.millis())
                                     .setName(name)
+                                    .setUser(users.apply(origin))
                                     .setUsualChunkBytes(sizes.usual())
                                     .addAllEntries(entries)
                                     .build());
@@ -445,6 +452,7 @@ public final class CheckpointStore {
                             .outdated(kept(job), shelves.endedAt(job), now, this::status);
             if (!outdated.isEmpty()) {
                 shelves.drop(job, outdated);
+                overflow.noteIfNoneIsLeft(job, EXPIRED);
             }
         }
     }
@@ -452,6 +460,11 @@ public final class CheckpointStore {
     /// Names the workers that a controller may remove from their gang before this node hears of it.
     public void replaceableWorkers(Predicate<Origin> value) {
         replaceable = value;
+    }
+
+    /// Names the user of a worker that saves here, or gives an empty name.
+    public void users(Function<Origin, String> value) {
+        users = value;
     }
 
     private Retention.Status status(Kept kept) {
@@ -464,14 +477,17 @@ public final class CheckpointStore {
     }
 
     /// The last checkpoint of a job that may be resumed goes after all that newer ones replace.
-    private List<Kept> expendable() {
+    private Map<Kept, Kind> expendable() {
         long now = clock.millis();
-        return Stream.<LongPredicate>of(
-                        job -> shelves.endedAt(job).orElse(Long.MAX_VALUE) <= now,
-                        job -> shelves.endedAt(job).isPresent())
-                .flatMap(over ->
-                        settings.retention().expendable(shelves.all(), over, this::status).stream())
-                .distinct()
-                .toList();
+        Map<Kept, Kind> kinds = new LinkedHashMap<>();
+        expendable(job -> shelves.endedAt(job).orElse(Long.MAX_VALUE) <= now)
+                .forEach(one -> kinds.put(one, Kind.CACHE));
+        expendable(job -> shelves.endedAt(job).isPresent())
+                .forEach(one -> kinds.putIfAbsent(one, Kind.RESULT));
+        return kinds;
+    }
+
+    private List<Kept> expendable(LongPredicate over) {
+        return settings.retention().expendable(shelves.all(), over, this::status);
     }
 }

@@ -22,8 +22,11 @@ final class Compaction {
     private final Disk disk;
     private final Path directory;
     private final JobChunks chunks;
+    private final double minLiveRatio;
 
-    Compaction(Disk disk, Path directory, JobChunks chunks) {
+    /// @param thorough whether packs that are only a little dead are rewritten too
+    Compaction(Disk disk, Path directory, JobChunks chunks, boolean thorough) {
+        this.minLiveRatio = thorough ? 0.98 : 0.5;
         this.disk = disk;
         this.directory = directory;
         this.chunks = chunks;
@@ -69,7 +72,7 @@ final class Compaction {
         List<Fill> others = new ArrayList<>();
         for (int pack = 0; pack < liveBytes.length; pack++) {
             Fill fill = new Fill(pack, Files.size(files.get(pack)), liveBytes[pack]);
-            (2 * fill.liveBytes() < fill.bytes() ? doomed : others).add(fill);
+            (fill.liveBytes() < minLiveRatio * fill.bytes() ? doomed : others).add(fill);
         }
         if (others.size() > MOST_PACKS) {
             others.sort(Comparator.comparingLong(Fill::bytes));

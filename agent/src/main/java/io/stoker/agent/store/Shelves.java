@@ -1,6 +1,7 @@
 package io.stoker.agent.store;
 
 import com.google.protobuf.ByteString;
+import io.stoker.agent.os.Inode;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.store.disk.Disk;
 import io.stoker.agent.store.disk.PartFile;
@@ -182,6 +183,11 @@ final class Shelves {
     /// Deletes checkpoints of a job and gives back their room, and that of chunks that belong to
     /// none, unless somebody uses the job's directory.
     void drop(long jobId, Collection<Kept> some) throws IOException {
+        drop(jobId, some, false);
+    }
+
+    /// @param thorough whether to gain all of their room, at the cost of rewriting more packs
+    void drop(long jobId, Collection<Kept> some, boolean thorough) throws IOException {
         StampedLock lock = lock(jobId);
         long stamp = lock.tryWriteLock();
         if (stamp == 0) {
@@ -197,7 +203,7 @@ final class Shelves {
             }
             if (Files.isDirectory(place(jobId))) {
                 disk.forceDirectory(place(jobId));
-                tidy(jobId, kept(jobId));
+                tidy(jobId, kept(jobId), thorough);
             }
             measure(jobId);
         } finally {
@@ -230,7 +236,7 @@ final class Shelves {
         }
     }
 
-    private void tidy(long jobId, List<Kept> rest) throws IOException {
+    private void tidy(long jobId, List<Kept> rest, boolean thorough) throws IOException {
         if (rest.isEmpty()) {
             deleteAll(jobId);
             return;
@@ -241,7 +247,7 @@ final class Shelves {
             manifests.add(Manifest.read(place.resolve(one.id() + Manifest.SUFFIX)));
         }
         try (JobChunks chunks = JobChunks.open(disk, place, nextPack::getAndIncrement)) {
-            new Compaction(disk, place, chunks).run(manifests);
+            new Compaction(disk, place, chunks, thorough).run(manifests);
         }
     }
 
@@ -274,8 +280,8 @@ final class Shelves {
         long bytes = 0;
         if (Files.isDirectory(job)) {
             for (Path file : list(job)) {
-                // Unlike Files.size, this is 0 for a file that was renamed or deleted meanwhile.
-                bytes += file.toFile().length();
+                // A file may have been renamed or deleted meanwhile.
+                bytes += Inode.of(file).map(Inode::bytes).orElse(0L);
             }
         }
         return bytes;

@@ -86,8 +86,7 @@ public final class TunnelDesk implements AutoCloseable {
                                 workers.outputs().list(key, request.getArgument()));
                 case "outputs" ->
                         frames.write(
-                                Frames.Type.EXIT,
-                                workers.outputs().folder(request.getArgument()).toString());
+                                Frames.Type.EXIT, workers.outputs().locate(request.getArgument()));
                 case "delete-outputs" ->
                         frames.write(
                                 Frames.Type.EXIT,

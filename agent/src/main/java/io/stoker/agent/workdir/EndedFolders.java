@@ -4,6 +4,7 @@ import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.EndedJob;
@@ -128,7 +129,7 @@ public record EndedFolders(Directories directories, OutputSpace space) {
         }
         int early = 0;
         for (List<Path> parents : byDisk.values()) {
-            var cleanup = new Cleanup();
+            var cleanup = new Cleanup(directories.workers().resolveSibling(""), Subject.RESULTS);
             kept.forEach(job -> add(job, folders(parents, job), busy, cleanup));
             DiskSpace disk = disks.apply(parents.getFirst());
             early += cleanup.enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);

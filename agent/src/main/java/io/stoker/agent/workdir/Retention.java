@@ -5,6 +5,7 @@ import io.stoker.agent.cleanup.Cleanup.Target;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -29,7 +30,7 @@ public record Retention(Path workers, LogSpace space) {
     /// @param inUse names of directories to leave alone, at the time of the call
     /// @return how many results were deleted early
     public int prune(long now, Predicate<String> inUse, DiskSpace disk) throws IOException {
-        var cleanup = new Cleanup();
+        var cleanup = new Cleanup(workers.resolveSibling(""), Subject.ENVIRONMENTS);
         try (var entries = Files.newDirectoryStream(workers)) {
             for (Path entry : entries) {
                 if (Files.isSymbolicLink(entry)) {

@@ -225,7 +225,7 @@ public record WorkerDirectory(Path path) {
     }
 
     /// {@return the job's user; empty in directories from before 0.5.0}
-    Optional<String> user() {
+    public Optional<String> user() {
         return read("user");
     }
 

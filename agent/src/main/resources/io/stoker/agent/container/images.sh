@@ -10,7 +10,8 @@ fits() {
   [ "$(($(cached_kib) - ${2:-0}))" -le "$_limit_kib" ] && [ "$(($1 - ${2:-0}))" -lt "$(df -Pk "$_cache" | awk 'END { print $4 }')" ]
 }
 
-# Makes room for KIB, at the cost of the images that were used longest ago.
+# Makes room for KIB, at the cost of the images that were used longest ago. The agent reports
+# a deletion when it finds .deleted-early.
 reserve() {
   [ "$1" -le "$_limit_kib" ] ||
     fail "--container-image: '$_image' needs $(($1 / 1024)) MiB unpacked; raise this node's nodeImageCache of $((_limit_kib / 1024)) MiB"
@@ -22,7 +23,7 @@ reserve() {
   # shellcheck disable=SC2045 # The names are checksums.
   for _old in $(fits "$1" "$_idle_kib" && ls -tr "$_cache"); do
     fits "$1" && return
-    (flock -n 7 && ! in_use "$_cache/$_old" && delete "$_cache/$_old") 7>"$_cache/.$_old"
+    (flock -n 7 && ! in_use "$_cache/$_old" && delete "$_cache/$_old" && : >"$_cache/.deleted-early") 7>"$_cache/.$_old"
   done
   fits "$1" ||
     fail "--container-image: no room for the $(($1 / 1024)) MiB of '$_image' beside the images in use; free this node's disk, or raise nodeImageCache"

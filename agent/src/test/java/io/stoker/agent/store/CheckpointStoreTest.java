@@ -137,8 +137,10 @@ class CheckpointStoreTest {
         assertThat(same.newBytes()).isZero();
         assertThat(same.writtenBytes()).isLessThan(8L * MIB / 300);
         assertThat(store.traffic().read()).isEqualTo(24L * MIB);
+        long written = first.writtenBytes() + sparse.writtenBytes() + same.writtenBytes();
         assertThat(store.usedBytes())
-                .isEqualTo(first.writtenBytes() + sparse.writtenBytes() + same.writtenBytes());
+                .as("whole blocks")
+                .isBetween(written + 1, written + 5 * 4_096);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.stoker.agent.logs.LogLineReads;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.Timeline.Fork;
+import io.stoker.model.edge.EarlyDeletions;
 import io.stoker.protocol.proto.ReadLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -124,6 +125,37 @@ class RetentionTest {
         assertThat(new Deletions(workers).explain(large).orElseThrow())
                 .matches(
                         "the node deleted the worker's working directory at 20.*Z, early, .* nodeLogs allows 2 MiB");
+    }
+
+    @Test
+    void aNearlyFullDiskCostsEnvironmentsWithinTheLimitButNoResult() throws IOException {
+        Path model = result("1.1.0", "ada", 1_000_000);
+        Path venv = Files.createDirectory(model.resolveSibling("venv"));
+        Files.write(venv.resolve("pyvenv.cfg"), new byte[1_000_000]);
+        var retention = new Retention(workers, LogSpace.DEFAULT);
+        long now = System.currentTimeMillis();
+
+        retention.prune(now, _ -> false, DISK);
+        assertThat(venv).exists();
+        retention.prune(now, _ -> false, new DiskSpace(1 << 20, 1L << 40, 0, 0));
+
+        assertThat(venv).doesNotExist();
+        assertThat(model).exists();
+        assertThat(new EarlyDeletions(workers.getParent()).times())
+                .containsOnlyKeys("environments");
+    }
+
+    @Test
+    void eachEarlyDeletionOfAResultRenewsItsTime() throws IOException {
+        result("1.1.0", "ada", 1_000_000);
+        prune(500_000);
+        workers.resolveSibling("deleted-early/results").toFile().setLastModified(NOW);
+        result("2.2.0", "ada", 1_000_000);
+
+        prune(500_000);
+
+        assertThat(new EarlyDeletions(workers.getParent()).times().get("results"))
+                .isGreaterThan(NOW);
     }
 
     @Test

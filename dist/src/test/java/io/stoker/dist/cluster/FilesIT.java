@@ -232,6 +232,8 @@ class FilesIT {
         assertThat(shell().run("delete-outputs", job).code()).isZero();
         assertThat(shell().run("cp", job + ":f", "got").err())
                 .contains("there is no", "as `stoker delete-outputs` asked");
+        assertThat(shell().run("job", job).out())
+                .containsPattern("outputs .*the node deleted the job's outputs at 20");
         assertThat(get(job + "/outputs/list").body())
                 .content()
                 .contains("\"deleted\":\"the node deleted");

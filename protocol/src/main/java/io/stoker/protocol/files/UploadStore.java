@@ -1,6 +1,7 @@
 package io.stoker.protocol.files;
 
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.edge.EarlyDeletions;
 import io.stoker.model.edge.Eviction;
 import io.stoker.model.edge.Eviction.Item;
 import io.stoker.model.edge.Eviction.Kind;
@@ -42,8 +43,9 @@ import java.util.stream.Stream;
 /// of chunks, whose SHA-256 is its id. Each user has a folder, and nothing is shared between them,
 /// so a hash tells nothing about another user's files. Safe for any thread.
 public final class UploadStore {
-    /// How long an upload that nothing needs is kept, so that the next one sends only its changes.
-    public static final long KEEP_MILLIS = TimeUnit.HOURS.toMillis(24);
+    /// How long an upload that nothing needs is kept: as long as the checkpoints of a job that
+    /// failed, which cannot resume without it.
+    public static final long KEEP_MILLIS = TimeUnit.DAYS.toMillis(3);
 
     /// The same in a full store: its job may be about to be submitted or started.
     static final long MIN_KEEP_MILLIS = TimeUnit.MINUTES.toMillis(10);
@@ -230,6 +232,7 @@ public final class UploadStore {
                                     .formatted(one.subject()));
         }
         if (!chosen.isEmpty()) {
+            new EarlyDeletions(root.resolveSibling("")).note(EarlyDeletions.Subject.UPLOADS);
             sweep(KEEP_MILLIS, MIN_KEEP_MILLIS);
         }
     }

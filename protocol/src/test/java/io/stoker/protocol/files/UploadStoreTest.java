@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.EarlyDeletions;
 import io.stoker.model.edge.FileTree;
 import io.stoker.model.edge.Frames;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,10 +30,15 @@ class UploadStoreTest {
     /// As if every upload were old.
     private static final long EXPIRED = -60_000;
 
-    @TempDir private Path folder;
+    private Path folder;
     private Optional<Set<UploadStore.Key>> needed = Optional.of(Set.of());
 
     private record Sent(UploadStore.Key key, long bytes) {}
+
+    @BeforeEach
+    void create(@TempDir Path data) throws IOException {
+        folder = Files.createDirectory(data.resolve("uploads"));
+    }
 
     private UploadStore store() {
         return new UploadStore(
@@ -171,11 +178,28 @@ class UploadStoreTest {
         }
         store.list(keys.getLast()).toFile().setLastModified(old + UploadStore.MIN_KEEP_MILLIS);
 
+        var early = new EarlyDeletions(folder.getParent());
+        assertThat(early.times()).isEmpty();
+
         send(store, "ada", random(4, 4));
 
+        assertThat(early.times()).containsOnlyKeys("uploads");
         assertThat(keys)
                 .map(key -> !store.filesOf(key).isEmpty())
                 .containsExactly(true, false, true);
+    }
+
+    @Test
+    void theUploadOfAJobThatFailedOnFridayIsThereOnMonday() throws IOException {
+        UploadStore store = store();
+        UploadStore.Key key = send(store, "ada", random(1, 1)).key();
+        for (Path file : files()) {
+            file.toFile().setLastModified(System.currentTimeMillis() - 65 * 3_600_000L);
+        }
+
+        store.sweep(UploadStore.KEEP_MILLIS);
+
+        assertThat(store.filesOf(key)).isNotEmpty();
     }
 
     @Test

@@ -64,7 +64,7 @@ final class NodeNews {
                             id,
                             message.getDiskFreeBytes(),
                             message.getDiskTotalBytes(),
-                            message.getDeletedEarlyAt());
+                            message.getDeletedEarlyAtMap());
         }
         if (message.hasHealth()) {
             int gpus = shell.views().node(id).map(node -> node.spec().gpus().size()).orElse(0);

@@ -10,12 +10,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The files of an audit log: `audit.log`, which grows, and older ones named after their last line.
 ///
 /// @param directory where they lie
 public record AuditFiles(Path directory) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
     private static final String NEWEST = "audit.log";
 
     /// Full files that are kept: a gibibyte.
@@ -113,6 +116,10 @@ public record AuditFiles(Path directory) {
         List<Path> full = files();
         for (int i = 0; i < full.size() - MOST_FILES; i++) {
             Files.delete(full.get(i));
+            LOG.warn(
+                    "deleted {}, because the audit log keeps {} full files",
+                    full.get(i),
+                    MOST_FILES);
         }
     }
 

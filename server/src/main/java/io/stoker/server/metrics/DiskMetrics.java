@@ -3,10 +3,13 @@ package io.stoker.server.metrics;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.model.NodeState;
+import io.stoker.model.edge.EarlyDeletions;
 import io.stoker.server.view.Views;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /// How full the disks of the nodes and of this controller are.
 final class DiskMetrics {
@@ -35,17 +38,20 @@ final class DiskMetrics {
         GaugeWithCallback.builder()
                 .name("stoker_early_deletion_timestamp_seconds")
                 .help(
-                        "When a node last deleted logs, outputs or checkpoints before their time; only for nodes that did")
-                .labelNames("node")
-                .callback(gauge ->
-                        views.nodes()
-                                .forEach(node ->
-                                        views.disk(node.id())
-                                                .filter(disk -> disk.deletedEarlyAt() > 0)
-                                                .ifPresent(disk ->
-                                                        gauge.call(
-                                                                disk.deletedEarlyAt() / 1e3,
-                                                                node.spec().name()))))
+                        "When a node, or with an empty node this controller, last deleted a kind of files before their time; only for those that did")
+                .labelNames("node", "kind")
+                .callback(gauge -> {
+                    BiConsumer<String, Map<String, Long>> report =
+                            (node, times) ->
+                                    times.forEach((kind, at) -> gauge.call(at / 1e3, node, kind));
+                    data.ifPresent(
+                            own -> report.accept("", new EarlyDeletions(own.toPath()).times()));
+                    for (var node : views.nodes()) {
+                        views.disk(node.id())
+                                .ifPresent(disk ->
+                                        report.accept(node.spec().name(), disk.deletedEarlyAt()));
+                    }
+                })
                 .register(registry);
     }
 

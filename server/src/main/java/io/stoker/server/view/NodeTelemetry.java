@@ -1,8 +1,12 @@
 package io.stoker.server.view;
 
+import io.stoker.model.edge.EarlyDeletions;
 import io.stoker.server.view.Views.GpuReading;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The newest readings of one node's GPUs, overwritten in place. Objects that live from one
 /// heartbeat to the next outlast a young collection, so on a large cluster they would fill the old
@@ -17,13 +21,22 @@ final class NodeTelemetry {
     private long[] values = new long[0];
     private long diskFreeBytes;
     private long diskTotalBytes;
-    private long deletedEarlyAt;
+    private Map<String, Long> deletedEarlyAt = Map.of();
 
-    synchronized void disk(long freeBytes, long totalBytes, long deletedAt) {
+    synchronized void disk(long freeBytes, long totalBytes, Map<String, Long> deletedAt) {
         diskFreeBytes = Math.clamp(freeBytes, 0, totalBytes);
         diskTotalBytes = totalBytes;
-        // An agent that has restarted reports 0.
-        deletedEarlyAt = deletedAt > 0 ? deletedAt : deletedEarlyAt;
+        // An agent that has just started reports none.
+        if (!deletedAt.isEmpty() && !deletedAt.equals(deletedEarlyAt)) {
+            deletedEarlyAt =
+                    Stream.of(EarlyDeletions.Subject.values())
+                            .map(EarlyDeletions.Subject::label)
+                            .filter(deletedAt::containsKey)
+                            .collect(
+                                    Collectors.toUnmodifiableMap(
+                                            kind -> kind,
+                                            kind -> deletedAt.getOrDefault(kind, 0L)));
+        }
     }
 
     synchronized Optional<Views.Disk> disk() {

@@ -532,7 +532,8 @@ public final class ViewStore implements Views {
         return shown.featureLevel;
     }
 
-    public void disk(int nodeId, long freeBytes, long totalBytes, long deletedEarlyAt) {
+    public void disk(
+            int nodeId, long freeBytes, long totalBytes, Map<String, Long> deletedEarlyAt) {
         telemetry
                 .computeIfAbsent(nodeId, _ -> new NodeTelemetry())
                 .disk(freeBytes, totalBytes, deletedEarlyAt);

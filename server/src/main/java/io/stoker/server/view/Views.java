@@ -443,8 +443,8 @@ public interface Views {
 
     /// The disk of an agent's directory.
     ///
-    /// @param deletedEarlyAt when a result was last deleted there before its time, 0 for never
-    record Disk(long freeBytes, long totalBytes, long deletedEarlyAt) {}
+    /// @param deletedEarlyAt when each kind of files was last deleted there before its time
+    record Disk(long freeBytes, long totalBytes, Map<String, Long> deletedEarlyAt) {}
 
     /// {@return what the node's agent last reported to this controller}
     default Optional<Disk> disk(int nodeId) {

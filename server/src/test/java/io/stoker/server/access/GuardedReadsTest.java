@@ -194,7 +194,7 @@ class GuardedReadsTest {
     void everybodySeesTheClusterItself() {
         c.run(1);
         c.cluster.controller().viewStore().heard(0, 5);
-        c.cluster.controller().viewStore().disk(0, 1, 2, 0);
+        c.cluster.controller().viewStore().disk(0, 1, 2, Map.of());
         Function<Views, List<?>> read =
                 views ->
                         List.of(

@@ -107,6 +107,9 @@ public final class JobVerb extends NamedVerb {
     private static String outputs(Jobs jobs, String id) {
         try {
             JobOutputs outputs = jobs.outputs(id, Query.NONE).value();
+            if (outputs.missing() != null) {
+                return "%s:%s  (%s)".formatted(outputs.node(), outputs.path(), outputs.missing());
+            }
             return "%s:%s  (stoker cp %s: DIR)".formatted(outputs.node(), outputs.path(), id);
         } catch (ClientException unknown) {
             return "";

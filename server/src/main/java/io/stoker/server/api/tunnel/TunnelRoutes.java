@@ -300,10 +300,12 @@ public final class TunnelRoutes implements ResourceApi {
     }
 
     private JobOutputs ask(TunnelRequest target, long seconds) {
+        List<String> words = answer(target, seconds).words();
         return new JobOutputs(
                 rank(target),
                 Names.node(controller.views(), target.nodeId()),
-                answer(target, seconds).text());
+                words.getFirst(),
+                words.size() > 1 ? words.get(1) : null);
     }
 
     private Frames.Frame answer(TunnelRequest target, long seconds) {
