@@ -78,13 +78,11 @@ final class DrainDecisions {
     /// The agent reports a line of the kernel log only once, and whoever ends an operator's drain
     /// has to know of it. The drain stays hers, since her own repair may have caused the line.
     private static Decision drainedAlready(ClusterState state, Node node, Command.DrainNode c) {
-        String note = "(also %s)".formatted(c.reason());
         if (state.has(ClusterFeature.KERNEL_ERRORS_IN_DRAINS)
                 && Repairs.needsPerson(c.source())
                 && node.drainSource().equals(DrainSource.OPERATOR)
-                && node.drainReason().length() < MAX_EXTENDED_REASON
-                && !node.drainReason().contains(note)) {
-            String reason = (node.drainReason() + " " + note).strip();
+                && node.drainReason().length() < MAX_EXTENDED_REASON) {
+            String reason = "%s (also %s)".formatted(node.drainReason(), c.reason()).strip();
             return Decision.done(
                     List.of(new Event.NodeDrained(node.id(), c.by(), reason, DrainSource.OPERATOR)),
                     node.id());

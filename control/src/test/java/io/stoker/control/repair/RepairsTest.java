@@ -162,7 +162,7 @@ class RepairsTest {
         cluster(1, FeatureLevel.NEWEST);
         t.ask(new Command.DrainNode(t.now, 0, "ada", "fan"));
         for (int i = 0; i < 200; i++) {
-            t.ask(Repairs.drain(t.now, 0, DrainSource.KERNEL_LOG, "SXid " + i / 2));
+            t.ask(Repairs.drain(t.now, 0, DrainSource.KERNEL_LOG, "SXid " + i));
         }
         assertThat(told(0, PASSING).drainReason())
                 .startsWith("fan (also automatic: SXid 0) (also automatic: SXid 1)")
