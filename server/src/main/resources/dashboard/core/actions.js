@@ -1,12 +1,40 @@
 // What a person may do, with the questions that go before what destroys or disturbs.
-import { post, patch, put } from './api.js';
-import { attempt, confirm } from './says.js';
+import { get, post, patch, put, query } from './api.js';
+import { attempt, confirm, tell } from './says.js';
 import { plural } from './format.js';
 
 const job = (id, verb, body = {}) => post(`/api/v1/jobs/${id}/${verb}`, body);
 const REASON = { reason: 'from the dashboard' };
 
 const WORDS = { cancel: 'cancelled', hold: 'held', release: 'released', requeue: 'requeued' };
+
+/**
+ * @param {any} shown a job, or an array
+ * @returns {Promise<any>} the job, or one of its tasks, that has a checkpoint and would start over
+ */
+async function leavingCheckpoint(shown) {
+  const { metadata, status } = shown;
+  if (!status.tasks) return status.finishedAt && status.state !== 'TIMED_OUT' && status.checkpoint ? shown : undefined;
+  const filter = { array: metadata.id, state: 'FAILED,CANCELLED', resumable: true, limit: 1, fields: 'metadata.id,status.checkpoint' };
+  return (await get(`/api/v1/jobs${query(filter)}`)).items[0];
+}
+
+/**
+ * @param {any} holder a job with a checkpoint
+ * @returns {Promise<object | undefined>} the fields of the request that the person chose, if any
+ */
+async function chooseStart({ metadata, status: { checkpoint: { step, path, node } } }) {
+  const which = `${step === null ? '' : ` of step ${step}`}${path ? ` in ${path}` : ''}${node ? ` on ${node}` : ''}`;
+  const answer = await confirm({
+    title: `Resume job ${metadata.id} from its checkpoint?`,
+    text: `It has a checkpoint${which}. Starting over leaves that checkpoint behind.`,
+    yes: 'Resume',
+    other: 'Start over',
+    danger: false,
+  });
+  if (!answer) return undefined;
+  return answer === 'other' ? {} : { resume: true };
+}
 
 // Runs one verb on some jobs; asks first before work is lost.
 export async function onJobs(verb, jobs) {
@@ -23,10 +51,20 @@ export async function onJobs(verb, jobs) {
     });
     if (!agreed) return false;
   }
+  const starts = new Map();
+  for (const one of verb === 'requeue' ? jobs : []) {
+    let holder;
+    if (!(await attempt('', async () => { holder = await leavingCheckpoint(one); }))) return false;
+    starts.set(one, holder ? await chooseStart(holder) : {});
+    if (!starts.get(one)) return false;
+  }
   const body = verb === 'cancel' || verb === 'requeue' ? REASON : {};
   // A job that has ended since the click must not start over.
   const bodyOf = ({ status }) => (verb === 'requeue' && !status.finishedAt && !status.tasks ? { ...body, ifRunning: true } : body);
-  return attempt(`${what} ${WORDS[verb]}`, () => Promise.all(jobs.map((j) => job(j.metadata.id, verb, bodyOf(j)))));
+  return attempt(`${what} ${WORDS[verb]}`, async () => {
+    const replies = await Promise.all(jobs.map((j) => job(j.metadata.id, verb, { ...bodyOf(j), ...starts.get(j) })));
+    for (const warning of replies.flatMap((reply) => reply.warnings ?? [])) tell('Warning', warning, 'danger');
+  });
 }
 
 export async function drain(node, reason) {

@@ -5,7 +5,7 @@ export function tell(text, detail = '', tone = 'good') {
   says.dispatchEvent(new CustomEvent('toast', { detail: { text, detail, tone } }));
 }
 
-// Resolves to true when the person agrees.
+// Resolves to true when the person agrees, and to 'other' for the second choice of a question that has one.
 export function confirm(question) {
   return new Promise((resolve) => {
     says.dispatchEvent(new CustomEvent('question', { detail: { ...question, resolve } }));
@@ -16,7 +16,7 @@ export function confirm(question) {
 export async function attempt(done, action) {
   try {
     await action();
-    tell(done);
+    if (done) tell(done);
     return true;
   } catch (problem) {
     tell(problem.title ?? 'That did not work', problem.message, 'danger');

@@ -36,11 +36,12 @@ class DialogHost extends Part {
     return this.help ? this.helping() : '';
   }
 
-  asking({ title, text, yes, danger }) {
+  asking({ title, text, yes, other, danger }) {
     return html`<dialog aria-labelledby="ask" @close=${() => this.answer(false)}>
       <h2 id="ask">${title}</h2><p class="muted">${text}</p>
       <div class="actions">
         <button autofocus @click=${() => this.answer(false)}>Keep</button>
+        ${other ? html`<button class="danger" data-other @click=${() => this.answer('other')}>${other}</button>` : ''}
         <button class=${danger === false ? 'primary' : 'primary danger'} data-yes @click=${() => this.answer(true)}>${yes}</button>
       </div></dialog>`;
   }

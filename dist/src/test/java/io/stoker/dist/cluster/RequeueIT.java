@@ -1,15 +1,16 @@
 package io.stoker.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,11 +76,6 @@ class RequeueIT {
     void aFailedJobStartsOverUnlessToldToResume() throws IOException {
         String job = submit("name: failing");
         fail(job, 1);
-        // By this list a terminal finds the tasks that it asks about.
-        URI list = URI.create(cluster.url() + "/api/v1/jobs?state=FAILED&fields=status.checkpoint");
-        try (InputStream reply = list.toURL().openStream()) {
-            assertThat(reply).asString(StandardCharsets.UTF_8).contains("\"step\":1");
-        }
 
         assertThat(run("requeue", job, "--if-running").out()).contains("failed");
         assertThat(run("requeue", job, "--resume").err()).isEmpty();
@@ -93,6 +89,41 @@ class RequeueIT {
         assertThat(run("logs", job).out()).contains("from 0");
         assertThat(run("events", "--job", job).out()).contains("without its checkpoint of step 2");
         run("cancel", job);
+    }
+
+    @Test
+    void aTerminalAsksBeforeACheckpointIsLeftBehind() throws IOException {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")));
+        String array = submit("array: 0-0");
+        String task = Long.toString(Long.parseLong(array) + 1);
+        fail(task, 1);
+
+        assertThat(requeueAtATerminal(array, ""))
+                .contains("job " + task + " has a checkpoint of step 1", "was not requeued");
+        assertThat(requeueAtATerminal(array, "r")).doesNotContain("leaves behind");
+        fail(task, 2);
+        assertThat(requeueAtATerminal(task, "s"))
+                .contains("Resume from it", "leaves behind its checkpoint of step 2");
+
+        await("from 0", "logs", task, "--attempt", "3");
+        run("cancel", array);
+    }
+
+    private static String requeueAtATerminal(String job, String answer) throws IOException {
+        List<String> words =
+                LiveProcess.java("128m", List.of("requeue", job, "--server", cluster.url()));
+        // The launcher sets this.
+        words.add(words.indexOf("io.stoker.cli.Main"), "-Dstoker.terminal.err=true");
+        String line = "'" + String.join("' '", words) + "'";
+        var script = new ProcessBuilder("/usr/bin/script", "-qc", line, "/dev/null");
+        script.environment()
+                .putAll(Map.of("HOME", folder.toString(), "USER", "ana", "TERM", "xterm"));
+        Process terminal = script.start();
+        try (var keys = terminal.outputWriter()) {
+            keys.write(answer + "\n");
+            keys.flush();
+            return new String(terminal.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

@@ -468,6 +468,36 @@ class DashboardBrowserIT {
     }
 
     @Test
+    @Order(17)
+    void runAgainNamesTheCheckpointAndOffersToResume() throws Exception {
+        String run =
+                "f=$STOKER_CHECKPOINT_DIR/state; echo >$f; stoker-notify checkpoint --step 7 --path $f; exit 3";
+        String body = "{\"realm\":\"real\",\"gpus\":0,\"retries\":0,\"run\":\"%s\"}".formatted(run);
+        long id = demo.send("POST", "/api/v1/jobs", body).at("/metadata/id").asLong();
+        show("job/" + id);
+
+        page.click("button:text-is('Run again')");
+        assertThat(page.textContent("dialog")).contains("checkpoint of step 7 in /");
+        assertThat(requeueBy("dialog [data-yes]")).doesNotContain("leaves behind");
+
+        demo.await(
+                "/api/v1/jobs/" + id,
+                job ->
+                        job.at("/status/attempt").asInt() == 2
+                                && job.at("/status/finishedAt").isTextual());
+        page.reload();
+        page.click("button:text-is('Run again')");
+        assertThat(requeueBy("dialog [data-other]")).contains("leaves behind");
+        assertThat(complaints).isEmpty();
+    }
+
+    private String requeueBy(String button) {
+        var reply = page.waitForResponse("**/requeue", () -> page.click(button));
+        assertThat(reply.status()).isEqualTo(200);
+        return reply.text();
+    }
+
+    @Test
     @Order(20)
     void saysSoWhenNoNewsComeAndRecovers() throws Exception {
         show("overview");

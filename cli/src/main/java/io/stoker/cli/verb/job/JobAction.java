@@ -209,7 +209,8 @@ public record JobAction(Kind kind) implements Verb {
                 tasks == null
                         ? 0
                         : tasks.count() - tasks.pending() - tasks.running() - tasks.succeeded();
-        if (left > 0 && !arguments.has("--if-running")) {
+        // An older controller does not say this itself.
+        if (left > 0 && !arguments.has("--if-running") && Cells.items(job.warnings()).isEmpty()) {
             session.say(
                     "warning: tasks that were not requeued, because they never started or are no longer recorded: "
                             + left);

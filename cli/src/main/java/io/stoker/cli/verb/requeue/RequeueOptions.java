@@ -11,9 +11,8 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.attach.HiddenInput;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
+import io.stoker.client.wire.ClientException;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,21 +58,31 @@ public final class RequeueOptions {
     /// {@return the job, or one of its tasks, that has a checkpoint and would start over}
     private static Optional<Job> leavingCheckpoint(Jobs jobs, String id) {
         Job job = jobs.get(id).value();
-        List<Job> ended = new ArrayList<>();
-        if (job.status().tasks() != null) {
-            ended.addAll(
-                    jobs.list(
-                                    Query.NONE
-                                            .with("array", String.valueOf(job.metadata().id()))
-                                            .with("state", STARTS_OVER)
-                                            // A list has the checkpoint only if it is named.
-                                            .with("fields", "metadata.id,status.checkpoint"),
-                                    1_000)
-                            .values());
-        } else if (job.status().finishedAt() != null && !job.status().state().equals("TIMED_OUT")) {
-            ended.add(job);
+        JobStatus status = job.status();
+        if (status.tasks() != null) {
+            return taskLeavingCheckpoint(jobs, job);
         }
-        return ended.stream().filter(one -> one.status().checkpoint() != null).findFirst();
+        boolean startsOver = status.finishedAt() != null && !status.state().equals("TIMED_OUT");
+        return Optional.of(job).filter(_ -> startsOver && status.checkpoint() != null);
+    }
+
+    private static Optional<Job> taskLeavingCheckpoint(Jobs jobs, Job array) {
+        Query query =
+                Query.NONE
+                        .with("array", String.valueOf(array.metadata().id()))
+                        .with("state", STARTS_OVER)
+                        .with("resumable", "true")
+                        // A list has the checkpoint only if it is named.
+                        .with("fields", "metadata.id,status.checkpoint");
+        try {
+            return jobs.list(query, 1).values().stream().findFirst();
+        } catch (ClientException refused) {
+            // An older controller knows neither the filter nor how to resume.
+            if (refused.kind() == ClientException.Kind.INVALID) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
     }
 
     private static boolean resumes(Job job, Session session) {

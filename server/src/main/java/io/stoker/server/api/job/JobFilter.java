@@ -31,7 +31,7 @@ final class JobFilter {
     /// The same conditions for the history.
     private JobQuery stored = JobQuery.ALL;
 
-    private boolean wantsEnded = true;
+    private boolean readsHistory = true;
 
     private JobFilter() {}
 
@@ -47,7 +47,7 @@ final class JobFilter {
                                             && (job.stopping()
                                                     || query.flag("withoutTasks")
                                                             && anyTaskStops(job, views)));
-                    filter.wantsEnded = wanted.stream().anyMatch(JobState::terminal);
+                    filter.readsHistory = wanted.stream().anyMatch(JobState::terminal);
                     if (!Arrays.stream(JobState.values())
                             .filter(JobState::terminal)
                             .allMatch(wanted::contains)) {
@@ -86,6 +86,11 @@ final class JobFilter {
                     job -> job.spec().task().isEmpty(),
                     filter.stored.in(JobColumn.ARRAY_ID, List.of(0L)));
         }
+        if (query.flag("resumable")) {
+            filter.conditions.add(job -> job.checkpoints().newest().isPresent());
+            // A job that only the history has cannot be requeued.
+            filter.readsHistory = false;
+        }
         query.value("q")
                 .map(text -> text.toLowerCase(Locale.ROOT))
                 .ifPresent(text -> filter.add(contains(text), filter.stored.containing(text)));
@@ -103,9 +108,9 @@ final class JobFilter {
         stored = narrowed;
     }
 
-    /// {@return the query for the history; empty when no ended job is wanted}
+    /// {@return the query for the history; empty when none of its jobs is wanted}
     Optional<JobQuery> stored() {
-        return wantsEnded ? Optional.of(stored) : Optional.empty();
+        return readsHistory ? Optional.of(stored) : Optional.empty();
     }
 
     /// {@return where the history has a field that lists are filtered or sorted by}

@@ -48,6 +48,10 @@ public final class JobList {
                             "boolean",
                             "an array is one item, and its tasks are left out"),
                     new Route.Parameter(
+                            "resumable",
+                            "boolean",
+                            "only jobs with a checkpoint from which a requeue can resume"),
+                    new Route.Parameter(
                             "since",
                             "string",
                             "only jobs that had not ended before this time, such as 2026-11-01 or 7d"),

@@ -1,12 +1,15 @@
 package io.stoker.server.api.job;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
 import io.stoker.model.ResumeChoice;
 import io.stoker.model.files.JobFiles;
+import io.stoker.model.reason.Plural;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
@@ -18,6 +21,7 @@ import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Restarts a job that runs, and reopens one that has ended. An array gets both.
 record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
@@ -57,7 +61,26 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
                     job,
                     "it has reported no checkpoint to resume from; requeue it without --resume");
         }
-        return act(job, by, wanted, saved.warnings());
+        Optional<String> forgotten = wanted.ifRunning() ? Optional.empty() : forgottenTasks(job);
+        return Stream.concat(act(job, by, wanted, saved.warnings()).stream(), forgotten.stream())
+                .toList();
+    }
+
+    /// {@return a warning about failed and cancelled tasks that have no record to reopen}
+    private Optional<String> forgottenTasks(JobImage job) {
+        long recorded =
+                asking.controller()
+                        .views()
+                        .tasksOf(job)
+                        .filter(task ->
+                                task.state().terminal() && task.state() != JobState.COMPLETED)
+                        .count();
+        return job.tasks()
+                .map(tasks -> tasks.ended().size() - tasks.succeeded().size() - recorded)
+                .filter(count -> count > 0)
+                .map(count ->
+                        "%s not requeued: a task must have started, and be among the %d jobs that ended last; submit the others again"
+                                .formatted(Plural.of(count, "task"), Limits.FINISHED_JOBS_KEPT));
     }
 
     private List<String> act(JobImage job, String by, Wanted wanted, List<String> expected) {

@@ -10,25 +10,20 @@ import io.stoker.model.reason.Plural;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// What a requeue will do with the checkpoints of a job, or of an array's tasks.
 record RequeuedCheckpoints(Views views, JobImage job, JobRequeues.Wanted wanted) {
 
     /// {@return the job, or its tasks, as far as they are requeued and have a checkpoint}
     List<JobImage> holders() {
-        List<JobImage> all =
+        Stream<JobImage> all =
                 job.tasks().isEmpty()
-                        ? List.of(job)
-                        : LongStream.rangeClosed(
-                                        job.id() + 1,
-                                        job.id() + job.spec().array().orElseThrow().count())
-                                .boxed()
-                                .flatMap(id -> views.job(id).stream())
+                        ? Stream.of(job)
+                        : views.tasksOf(job)
                                 .filter(task -> task.state() != JobState.COMPLETED)
-                                .filter(task -> !wanted.ifRunning() || !task.state().terminal())
-                                .toList();
-        return all.stream().filter(one -> one.checkpoints().newest().isPresent()).toList();
+                                .filter(task -> !wanted.ifRunning() || !task.state().terminal());
+        return all.filter(one -> one.checkpoints().newest().isPresent()).toList();
     }
 
     List<String> warnings() {

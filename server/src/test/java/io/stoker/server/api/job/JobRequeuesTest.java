@@ -2,6 +2,8 @@ package io.stoker.server.api.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
@@ -10,6 +12,7 @@ import io.stoker.model.ResumeChoice;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.TestServer;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,39 @@ class JobRequeuesTest {
                 .requeue(read, "ada", new JobRequeues.Wanted("", ResumeChoice.DEFAULT, false));
 
         assertThat(runningAttempt(id)).isEqualTo(2);
+    }
+
+    @Test
+    void namesTheOneCheckpointAndTheForgottenTasksOfALargeArray() {
+        long array = server.submit(ARRAY.replace("0-1", "1-10050"));
+        long holder = array + 1;
+        server.untilState(holder, "RUNNING");
+        server.post("/api/v1/nodes/n1/drain", "{\"reason\":\"repair\"}");
+        server.cluster.hear(holder, 4, CheckpointReport.saved(4, "/c/4", 10, 500));
+        cancel(array + 2, array + 100);
+        fail(holder);
+        cancel(array + 101, array + 10_049);
+
+        JsonNode found = server.get("/api/v1/jobs?resumable=true&limit=1&array=" + array).json();
+        JsonNode reply = server.post("/api/v1/jobs/" + array + "/requeue", "").json();
+
+        assertThat(found.at("/items/0/metadata/id").asLong()).isEqualTo(holder);
+        assertThat(reply.at("/warnings/0").asText()).contains("job " + holder, "step 4 in /c/4");
+        assertThat(reply.at("/warnings/1").asText()).startsWith("49 tasks");
+        assertThat(reply.at("/status/tasks/pending").asInt()).isEqualTo(10_001);
+    }
+
+    private void cancel(long first, long last) {
+        for (long from = first; from <= last; from += 1_000) {
+            LongStream.rangeClosed(from, Math.min(last, from + 999))
+                    .mapToObj(id ->
+                            server.cluster
+                                    .controller()
+                                    .propose(at -> new Command.CancelJob(at, id, "ada", "")))
+                    .toList()
+                    .getLast()
+                    .join();
+        }
     }
 
     @Test
