@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Deletes the files of workers that ended: of each after the time that its job asks for, or its
 /// node's; and some earlier, when all of them take more of the disk than they may.
@@ -31,6 +32,7 @@ public record Retention(Path workers, LogSpace space) {
     /// @return how many results were deleted early
     public int prune(long now, Predicate<String> inUse, DiskSpace disk) throws IOException {
         var cleanup = new Cleanup(workers.resolveSibling(""), Subject.ENVIRONMENTS);
+        List<Path> chosen = chosenFolders(inUse);
         try (var entries = Files.newDirectoryStream(workers)) {
             for (Path entry : entries) {
                 if (Files.isSymbolicLink(entry)) {
@@ -38,12 +40,24 @@ public record Retention(Path workers, LogSpace space) {
                     if (Files.notExists(entry)) {
                         Files.deleteIfExists(entry);
                     }
-                } else if (!inUse.test(entry.getFileName().toString())) {
+                } else if (!inUse.test(entry.getFileName().toString())
+                        && chosen.stream().noneMatch(one -> one.startsWith(entry))) {
                     expireOrAdd(new WorkerDirectory(entry), now, cleanup);
                 }
             }
         }
         return cleanup.enforce("nodeLogs", space.allBytes(disk.totalBytes()), disk);
+    }
+
+    /// {@return where running workers work and save} That may be in an ended worker's directory.
+    private List<Path> chosenFolders(Predicate<String> inUse) {
+        return entries(workers).stream()
+                .filter(one -> inUse.test(one.getFileName().toString()))
+                .flatMap(one -> new WorkerDirectory(one).spec().stream())
+                .flatMap(spec -> Stream.of(spec.workingDirectory(), spec.checkpoints()))
+                .filter(path -> path.startsWith(workers + "/") && path.indexOf(0) < 0)
+                .map(path -> Path.of(path).normalize())
+                .toList();
     }
 
     private void expireOrAdd(WorkerDirectory worker, long now, Cleanup cleanup) {

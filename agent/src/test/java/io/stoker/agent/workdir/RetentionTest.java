@@ -74,6 +74,18 @@ class RetentionTest {
     }
 
     @Test
+    void keepsAnEndedWorkersDirectoryWhileAnotherWorkerWorksThere() throws IOException {
+        worker("old", 15, 0);
+        String work = workers.resolve("old/work").toString();
+        new WorkerDirectory(workers.resolve("next"))
+                .create(new WorkerDirectory.Spec("boot", 0, "", work, 0, 0, "", 0, ""));
+
+        new Retention(workers, LogSpace.DEFAULT).prune(NOW, "next"::equals, DISK);
+
+        assertThat(left()).containsExactly("next", "old");
+    }
+
+    @Test
     void deletesTheOldestWhenAllTakeTooMuch() throws IOException {
         worker("a", 3, 0);
         worker("b", 2, 0);

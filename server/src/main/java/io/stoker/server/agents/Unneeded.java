@@ -1,6 +1,7 @@
 package io.stoker.server.agents;
 
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.protocol.proto.EndedJob;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
@@ -8,11 +9,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// Which jobs nobody needs the files of any more.
 final class Unneeded {
 
+    /// A job's folder on a node, in a path that another job has chosen. A path that only looks like
+    /// one keeps files longer.
+    private static final Pattern FOLDER =
+            Pattern.compile("/(?:outputs|checkpoints)/(\\d{1,18})(?=/|$)");
+
     private Unneeded() {}
+
+    private static void addUsed(JobSpec job, Set<Long> used) {
+        used.addAll(job.inputs());
+        for (String path : List.of(job.workingDirectory().orElse(""), job.checkpoint().path())) {
+            if (!path.isEmpty()) {
+                FOLDER.matcher(path).results().forEach(one -> used.add(Long.valueOf(one.group(1))));
+            }
+        }
+    }
 
     /// {@return those of these jobs that have ended, and whose outputs neither a job reads that has
     /// not, nor the next run of a schedule}
@@ -20,12 +36,12 @@ final class Unneeded {
         Set<Long> read = new HashSet<>();
         for (JobImage job : views.jobs()) {
             if (!job.state().terminal()) {
-                read.addAll(job.spec().inputs());
+                addUsed(job.spec(), read);
                 // A task that was requeued writes into the folder of its array, which may be over.
                 job.spec().task().ifPresent(task -> read.add(task.arrayId()));
             }
         }
-        views.schedules().forEach(one -> read.addAll(one.spec().job().inputs()));
+        views.schedules().forEach(one -> addUsed(one.spec().job(), read));
         List<EndedJob> ended = new ArrayList<>();
         for (long id : jobs) {
             Optional<JobImage> job = views.job(id);

@@ -2,8 +2,10 @@ package io.stoker.server.history;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// Measures the history in short queries, between which the writer goes on. It counts rows, because
 /// a database's files do not shrink.
@@ -16,6 +18,8 @@ final class SizeScan {
             "select count(*), sum(length(record)), max(id) from (select id, record from job_records where id > ? order by id limit ?) part";
     private static final String TEXTS =
             "select count(*), sum(length(spec)), max(hash) from (select hash, spec from job_texts where hash > ? order by hash limit ?) part";
+    private static final String OLDEST =
+            "select length(record), text_hash, coalesce(length(spec), 0) from (select id, finished_at from jobs order by finished_at limit ?) oldest join job_records on job_records.id = oldest.id left join job_texts on hash = text_hash order by finished_at";
 
     private final long maxBytes;
     private final int rowsAtOnce;
@@ -25,6 +29,8 @@ final class SizeScan {
     private long bytes;
 
     private record Part(long rows, long bytes, Object last) {}
+
+    private record Job(long bytes, String text, long textBytes) {}
 
     SizeScan(long maxBytes, int rowsAtOnce) {
         this.maxBytes = maxBytes;
@@ -46,13 +52,36 @@ final class SizeScan {
         if (bytes <= maxBytes) {
             return OptionalLong.of(0);
         }
-        long surplus = (long) Math.ceil(jobs * (1 - (double) maxBytes / bytes));
+        long surplus = surplus(connection);
         return OptionalLong.of(
                 1
                         + new Sql(
                                         "select max(finished_at) from (select finished_at from jobs order by finished_at limit ?) oldest",
                                         surplus)
                                 .number(connection));
+    }
+
+    /// {@return how many of the oldest jobs must go} They may be far larger than the average. If
+    /// too few go, the next scan finds that.
+    private long surplus(Connection connection) throws SQLException {
+        long excessBytes = bytes - maxBytes;
+        long byAverage = (long) Math.ceil(jobs * ((double) excessBytes / bytes));
+        List<Job> oldest =
+                new Sql(OLDEST, Math.min(byAverage, rowsAtOnce))
+                        .rows(
+                                connection,
+                                row -> new Job(row.getLong(1), row.getString(2), row.getLong(3)));
+        Set<String> texts = new HashSet<>();
+        long freedBytes = 0;
+        for (int i = 0; i < oldest.size(); i++) {
+            Job job = oldest.get(i);
+            freedBytes += ROW_BYTES + job.bytes() + (texts.add(job.text()) ? job.textBytes() : 0);
+            if (freedBytes >= excessBytes) {
+                return i + 1;
+            }
+        }
+        double perJobBytes = (double) freedBytes / Math.max(1, oldest.size());
+        return Math.min(byAverage, (long) Math.ceil(excessBytes / perJobBytes));
     }
 
     private Part part(Connection connection, String query, Object after) throws SQLException {
