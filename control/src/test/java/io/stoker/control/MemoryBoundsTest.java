@@ -10,10 +10,14 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
+import io.stoker.model.DependencyRules;
+import io.stoker.model.DependencyRules.Condition;
+import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForgottenJobs;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.testing.Slow;
@@ -70,6 +74,28 @@ class MemoryBoundsTest {
         assertThat(List.of(small, other, other + 100)).allMatch(this::kept);
         assertThat(kept(other + 1)).isFalse();
         assertThat(ForgottenJobs.untilAt(t.state().image())).isEqualTo(t.now);
+    }
+
+    @Test
+    void anEndedJobStaysWhileAnotherDependsOnIt() {
+        raise();
+        t.joinReal("n", 8, 0);
+        long first = cancel(t.submit(large("ada")));
+        long second = t.submit(JobSpec.named("second").withHeld(true));
+        var both =
+                new DependencyRules(
+                        false,
+                        List.of(
+                                new Condition(Kind.AFTERANY, first, 0),
+                                new Condition(Kind.AFTERANY, second, 0)));
+        long waiting = t.submit(JobSpec.named("waiting").withDependencies(both));
+        end(40, large("ada"));
+        assertThat(List.of(kept(first), kept(waiting + 1))).containsExactly(true, false);
+
+        cancel(second);
+        t.pass(1_000);
+
+        assertThat(t.stateOf(waiting)).isEqualTo(JobState.SCHEDULED);
     }
 
     @Test

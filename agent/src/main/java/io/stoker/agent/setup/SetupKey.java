@@ -6,6 +6,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.files.JobFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -22,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Hashes what decides the result of a `setup`: its user, image and command, the project's
@@ -35,6 +37,7 @@ final class SetupKey {
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final int MAX_WORDS = 20_000;
     private static final int MAX_FILES = 100;
+    private static final int MAX_COPIED_FILES = 10_000;
 
     /// Targets of redirections, the shell's command `.`, and a spelling of the working directory.
     private static final Pattern NO_INPUT =
@@ -123,6 +126,7 @@ final class SetupKey {
         addFiles(command);
         try {
             programs.inputs().stream().limit(MAX_WORDS).forEach(this::addInput);
+            programs.copied().stream().limit(MAX_FILES).forEach(this::addCopied);
         } catch (InvalidPathException unencodable) {
             unshare("it names a file that Stoker cannot read");
         }
@@ -219,6 +223,37 @@ final class SetupKey {
             } else {
                 addManifests(Path.of(argument));
             }
+        }
+    }
+
+    /// A copy of a folder outside the upload is stale when a file in it has changed.
+    private void addCopied(String argument) {
+        Path folder = Path.of(argument.replaceFirst("/[^/]*[*?].*", "")).normalize();
+        boolean ofWorker =
+                FOLDERS.stream()
+                        .map(variables::get)
+                        .filter(Objects::nonNull)
+                        .anyMatch(folder::startsWith);
+        if (!folder.isAbsolute()
+                || ofWorker
+                || folder.toString().matches("/(dev|proc|sys)(/.*)?")
+                || !files.test(folder, Files::isDirectory)) {
+            return;
+        }
+        try {
+            parts.put("copy " + folder, files.access(() -> listing(folder)));
+        } catch (IOException | UncheckedIOException unreadable) {
+            unshare("it copies a folder that Stoker cannot read");
+        }
+    }
+
+    private static String listing(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder.toRealPath())) {
+            return all.limit(MAX_COPIED_FILES)
+                    .map(Path::toFile)
+                    .map(file -> file + " " + file.length() + " " + file.lastModified())
+                    .sorted()
+                    .collect(Collectors.joining("\n"));
         }
     }
 

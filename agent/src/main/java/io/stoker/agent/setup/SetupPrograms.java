@@ -3,6 +3,7 @@ package io.stoker.agent.setup;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +48,7 @@ final class SetupPrograms {
     private final Set<String> functions = new HashSet<>();
     private final List<String> texts = new ArrayList<>();
     private final List<String> read = new ArrayList<>();
+    private final Set<String> copied = new LinkedHashSet<>();
     private final Set<String> written = new HashSet<>();
     private Optional<String> doubt = Optional.empty();
     private boolean movedOn;
@@ -79,6 +81,11 @@ final class SetupPrograms {
     /// {@return the arguments that it reads and does not write itself}
     List<String> inputs() {
         return read.stream().filter(one -> !written.contains(one)).toList();
+    }
+
+    /// {@return those of the inputs that it copies}
+    List<String> copied() {
+        return copied.stream().filter(one -> !written.contains(one)).toList();
     }
 
     private boolean follow(String text) {
@@ -152,6 +159,7 @@ final class SetupPrograms {
             }
             case "cp", "rsync", "install" -> {
                 read.addAll(arguments);
+                copied.addAll(arguments);
                 written.add(arguments.getLast());
                 yield true;
             }

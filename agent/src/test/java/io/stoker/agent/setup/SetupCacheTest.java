@@ -267,6 +267,20 @@ class SetupCacheTest {
         assertThat(entries).doesNotHaveDuplicates();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"cp -r $SHARE", "rsync -a $SHARE/", "cp -r $SHARE/*"})
+    void aCopyOfASharedFolderIsMadeAgainWhenAFileInItChanges(String copy) throws IOException {
+        String setup = copy + " $STOKER_SETUP_DIR";
+        Map<String, String> share = Map.of("SHARE", data + "/share");
+        script("share/train/labels", "cat");
+        Path first = worker("ada", setup, share).entry();
+        assertThat(worker("ada", setup, share).entry()).isEqualTo(first);
+
+        script("share/train/labels", "tiger");
+
+        assertThat(worker("ada", setup, share).entry()).isNotEqualTo(first);
+    }
+
     @Test
     void runsForEachRankWhereItUsesTheRank() throws Exception {
         ofRank = Set.of("LOCAL_RANK");

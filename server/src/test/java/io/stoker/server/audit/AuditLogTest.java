@@ -96,6 +96,23 @@ class AuditLogTest {
     }
 
     @Test
+    void onlyTheOldestFilesGoAndTheRestIsWhole() throws IOException {
+        Path copy = Files.writeString(folder.resolve("audit-000000000000000001.log.gz"), "kept");
+        try (AuditLog log = AuditLog.open(folder, 1)) {
+            for (int i = 0; i < 20; i++) {
+                log.note(ENTRY);
+            }
+        }
+
+        assertThat(files().verify().damage()).isEmpty();
+        assertThat(files().newest(99))
+                .hasSize(16)
+                .first()
+                .matches(line -> AuditEntry.numberOf(line) == 5);
+        assertThat(copy).exists();
+    }
+
+    @Test
     void aChangedLineIsFound() throws IOException {
         write("a", "b", "c");
         List<String> lines = lines();
