@@ -77,9 +77,8 @@ class MemoryBoundsTest {
     }
 
     @Test
-    void anEndedJobStaysWhileAnotherDependsOnIt() {
+    void aFulfilledDependencyOutlastsTheJobThatFulfilledIt() {
         raise();
-        t.joinReal("n", 8, 0);
         long first = cancel(t.submit(large("ada")));
         long second = t.submit(JobSpec.named("second").withHeld(true));
         var both =
@@ -90,8 +89,9 @@ class MemoryBoundsTest {
                                 new Condition(Kind.AFTERANY, second, 0)));
         long waiting = t.submit(JobSpec.named("waiting").withDependencies(both));
         end(40, large("ada"));
-        assertThat(List.of(kept(first), kept(waiting + 1))).containsExactly(true, false);
+        assertThat(kept(first)).isFalse();
 
+        t.joinReal("n", 8, 0);
         cancel(second);
         t.pass(1_000);
 
