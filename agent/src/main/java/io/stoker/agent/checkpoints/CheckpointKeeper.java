@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ElasticPool;
-import io.stoker.agent.process.Restored;
+import io.stoker.agent.start.Restored;
 import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.Kept;
 import io.stoker.agent.store.MissingChunkException;

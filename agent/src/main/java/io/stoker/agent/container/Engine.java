@@ -12,6 +12,10 @@ import java.util.Optional;
 /// @param missing what keeps this node from running containers and the way out; empty when nothing
 ///   does
 public record Engine(Optional<Path> program, String missing) {
+
+    /// Marks an engine of containers: it handles every signal and passes it on, and is no rank.
+    public static final String VARIABLE = "STOKER_CONTAINER_ENGINE";
+
     private static final List<String> NAMES = List.of("runc", "crun");
     private static final List<String> HELPERS = List.of("unshare", "mount");
     private static final int ROOT = 0;

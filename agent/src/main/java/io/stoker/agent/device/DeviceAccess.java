@@ -111,7 +111,9 @@ final class DeviceAccess {
                 .collect(Collectors.toSet());
     }
 
-    synchronized void release(WorkerKey key) {
+    /// {@return whether the worker was known}
+    synchronized boolean release(WorkerKey key) {
+        boolean known = held.containsKey(key);
         filters.remove(key);
         if (held.remove(key) instanceof Set<String> freed && !freed.isEmpty()) {
             try {
@@ -124,6 +126,7 @@ final class DeviceAccess {
                         failed);
             }
         }
+        return known;
     }
 
     private void update(Map<WorkerKey, Filter> some) throws IOException {

@@ -256,6 +256,9 @@ public final class NodeDevices {
             mps.adopt(key, directory);
         }
         started.stream().filter(key -> !alive.contains(key)).forEach(this::release);
+        if (started.size() > alive.size()) {
+            deleteUnusedChannels();
+        }
         try {
             access.guard(Set.of());
         } catch (IOException failed) {
@@ -266,8 +269,15 @@ public final class NodeDevices {
     /// Closes a worker's GPUs to the rest of its job. Call it before its end is reported.
     public void release(WorkerKey key) {
         peers.remove(key);
-        access.release(key);
+        boolean known = access.release(key);
         mps.release(key);
+        // Before [#adopt], the channels of running workers do not count as held.
+        if (known) {
+            deleteUnusedChannels();
+        }
+    }
+
+    private void deleteUnusedChannels() {
         if (!inventory.get().nvlinkDomain().isEmpty()) {
             synchronized (this) {
                 imex.deleteUnless(access::isHeld);

@@ -27,6 +27,9 @@ public final class BatchScript {
             [ -d "$TMPDIR" ] || mkdir -- "$TMPDIR" 2>/dev/null || TMPDIR=$STOKER_TMPDIR
             """;
 
+    /// Makes the script's program the job's first task.
+    public static final ShellFragment TASK = ShellFragment.preparing("task", PROLOGUE);
+
     private BatchScript() {}
 
     /// {@return the program of one worker and its arguments}
@@ -53,13 +56,5 @@ public final class BatchScript {
     /// {@return where [#command] puts a script}
     public static Path file(Path folder) {
         return folder.resolve("script");
-    }
-
-    /// {@return the command that runs the script's resolved program as the job's first task}
-    public static List<String> asTask(List<String> argv) {
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", PROLOGUE + "exec \"$@\"", "stoker-task"));
-        command.addAll(argv);
-        return command;
     }
 }

@@ -1,8 +1,6 @@
 package io.stoker.agent.launch;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /// Writes a batch script's output and errors into a file each, as `sbatch --error` asks, and both
 /// into the log. Like [OutputFile] it runs as the job's user.
@@ -39,12 +37,8 @@ final class ErrorFile {
 
     /// @param pipe the beginning of names at which the job's user can make pipes
     /// @param truncate whether the files are emptied first
-    static List<String> command(
-            Path pipe, String output, String errors, boolean truncate, List<String> argv) {
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "stoker-output", pipe.toString()));
-        command.addAll(List.of(output, errors, truncate ? "first" : ""));
-        command.addAll(argv);
-        return command;
+    static ShellFragment copier(Path pipe, String output, String errors, boolean truncate) {
+        return ShellFragment.supervising(
+                "output", TEXT, pipe, output, errors, truncate ? "first" : "");
     }
 }

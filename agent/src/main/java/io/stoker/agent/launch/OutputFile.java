@@ -5,9 +5,9 @@ import io.stoker.model.OutputRules;
 import io.stoker.model.feature.RefusedStarts;
 import io.stoker.spec.sbatch.OptionVariables;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Writes what a worker prints into a file of its user's as well, as it comes.
 ///
@@ -20,7 +20,7 @@ public final class OutputFile {
     private static final String TEXT =
             """
             _log=$1 _file=$2 _first=$3; shift 3
-            case $_file in */*) mkdir -p -- "${_file%/*}" 2>/dev/null ;; esac
+            case $_file in */*) [ -d "${_file%/*}" ] || mkdir -p -- "${_file%/*}" 2>/dev/null ;; esac
             if [ "$_first" ]; then true > "$_file"; else true >> "$_file"; fi 2>/dev/null || {
               echo "stoker: output: '$_file' cannot be written; \\`stoker logs\\` has it all" >&2
               exec "$@"
@@ -53,37 +53,35 @@ public final class OutputFile {
             trap - HUP INT
             trap : TERM
             "$@"; code=$?
-            kill -KILL $_end; wait $_copy
+            kill -KILL $_end; wait $_end 2>/dev/null
+            # A change of the log wakes tail, which would otherwise look for the end after its pause.
+            chmod u+r -- "$_log" 2>/dev/null; wait $_copy
             exit $code
             """;
 
     private OutputFile() {}
 
-    /// {@return the command that runs `argv` and copies its output, `argv` itself when the job asks
-    /// for no file or this worker's output does not go there}
+    /// {@return what runs a program and copies its output; empty when the job asks for no file or
+    /// this worker's output does not go there}
     ///
     /// @param log where the worker's output goes
-    public static List<String> command(
-            Order.StartWorker order, String node, Path log, List<String> argv) {
+    public static Optional<ShellFragment> copier(Order.StartWorker order, String node, Path log) {
         OutputRules rules = order.spec().output();
         int place = order.gang().rankOf(order.allocation().rank());
         List<String> files = files(order, node);
         if (files.isEmpty()) {
-            return argv;
+            return Optional.empty();
         }
         boolean successor = order.joinsSurvivors() && place != order.allocation().rank();
         boolean first = RefusedStarts.restarts(order) == 0 && !rules.append() && !successor;
         String output = files.getFirst();
         if (files.size() > 1) {
-            return ErrorFile.command(
-                    log.resolveSibling("tmp/.streams"), output, files.getLast(), first, argv);
+            return Optional.of(
+                    ErrorFile.copier(
+                            log.resolveSibling("tmp/.streams"), output, files.getLast(), first));
         }
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "stoker-output", log.toString()));
-        command.add(output);
-        command.add(first ? "first" : "");
-        command.addAll(argv);
-        return command;
+        return Optional.of(
+                ShellFragment.supervising("output", TEXT, log, output, first ? "first" : ""));
     }
 
     /// {@return the file for a worker's output, if any, and then that for its errors, if it is

@@ -108,14 +108,12 @@ public final class RankStarter {
 
     private RankStarter() {}
 
-    /// {@return the command that runs `argv` once for each rank}
+    /// {@return what runs a program, given as an absolute path, once for each rank}
     ///
     /// @param ranks variables of each rank by its number; their values have no white space
-    /// @param argv the program, as an absolute path, and its arguments
-    public static List<String> command(
-            Manner manner, SortedMap<Integer, SortedMap<String, String>> ranks, List<String> argv) {
+    public static ShellFragment fragment(
+            Manner manner, SortedMap<Integer, SortedMap<String, String>> ranks) {
         List<String> command = new ArrayList<>();
-        command.addAll(List.of("/bin/sh", "-c", TEXT, "stoker-ranks"));
         long graceMillis = manner.graceMillis();
         command.add(manner.pipe().toString());
         command.add(manner.stopped().toString());
@@ -125,8 +123,7 @@ public final class RankStarter {
         command.add(manner.lines().name().toLowerCase(Locale.ROOT));
         command.add(Integer.toString(ranks.size()));
         ranks.forEach((rank, variables) -> command.add(rank + " " + words(variables)));
-        command.addAll(argv);
-        return command;
+        return ShellFragment.supervising("ranks", TEXT, command.toArray());
     }
 
     private static String words(SortedMap<String, String> variables) {

@@ -251,4 +251,10 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
                 })
                 .toList();
     }
+
+    /// {@return the time since boot, the one clock that the agent and a shell share}
+    public static long uptimeMillis() throws IOException {
+        String text = Files.readString(Path.of("/proc/uptime"));
+        return 10 * Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", ""));
+    }
 }

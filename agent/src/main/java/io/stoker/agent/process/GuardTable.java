@@ -9,7 +9,6 @@ import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -99,7 +98,7 @@ public final class GuardTable implements AutoCloseable {
         long uptime;
         do {
             before = LeaseGuard.now();
-            uptime = uptimeMillis();
+            uptime = ProcessStat.uptimeMillis();
         } while (LeaseGuard.now() - before > ROUNDING_MILLIS / 4);
         synchronized (this) {
             if (Math.abs(uptime - before - uptimeOffsetMillis) > ROUNDING_MILLIS / 2) {
@@ -107,12 +106,6 @@ public final class GuardTable implements AutoCloseable {
                 body = Optional.empty();
             }
         }
-    }
-
-    /// {@return the time since boot, the one clock that the agent and a shell share}
-    static long uptimeMillis() throws IOException {
-        String text = Files.readString(Path.of("/proc/uptime"));
-        return 10 * Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", ""));
     }
 
     private static String name(long pid) {

@@ -77,7 +77,7 @@ public final class LeaseGuard {
         try {
             String[] words = header(data.resolve("lease"));
             long end = Long.parseLong(fromGuard(words).orElse(words[1]));
-            long left = Math.min(end - GuardTable.uptimeMillis() / 10, LONGEST_MILLIS / 10) * 10;
+            long left = Math.min(end - ProcessStat.uptimeMillis() / 10, LONGEST_MILLIS / 10) * 10;
             return OptionalLong.of(Math.min(left + GuardTable.STORED_EARLY_MILLIS, LONGEST_MILLIS));
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
             return OptionalLong.empty();

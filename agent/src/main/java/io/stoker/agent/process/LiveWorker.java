@@ -6,6 +6,7 @@ import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.sandbox.Handover;
+import io.stoker.agent.start.Launcher;
 import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -35,6 +36,17 @@ record LiveWorker(
             ProcessStat shim,
             Optional<Spawn.Child> child) {
         this(directory, spec, cell, shim, child, new ProcessMemory());
+    }
+
+    static LiveWorker of(Launcher.Started started) {
+        long pid = started.shim().pid();
+        ProcessStat shim = ProcessStat.of(pid).orElse(new ProcessStat(pid, 0, 'X', 0, 0));
+        return new LiveWorker(
+                started.directory(),
+                started.spec(),
+                started.cell(),
+                shim,
+                Optional.of(started.shim()));
     }
 
     /// {@return the shims of the steps that run inside it, beside its own program}

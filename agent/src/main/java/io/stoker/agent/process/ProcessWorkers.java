@@ -10,7 +10,6 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.files.NodeUploads;
-import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.ElasticPool;
 import io.stoker.agent.os.ProcessStat;
@@ -23,9 +22,11 @@ import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
-import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
+import io.stoker.agent.start.Attachments;
+import io.stoker.agent.start.Launcher;
+import io.stoker.agent.start.NodeParts;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.GangFile;
@@ -94,7 +95,7 @@ public final class ProcessWorkers implements AutoCloseable {
     private final GangFile gangs;
     private final NodeDevices devices;
     private final Cgroups cgroups;
-    private final WorkerLaunch launch;
+    private final Launcher launch;
     private final Adoption adoption;
     private final Leftovers leftovers;
     private final WarmSpares spares;
@@ -147,40 +148,34 @@ public final class ProcessWorkers implements AutoCloseable {
         this.probes = new ReplicaProbes(environment.address());
         this.containers = new BatchContainers(sources.images(), devices, directories.tools());
         this.launch =
-                new WorkerLaunch(
-                        directories,
-                        gangs,
-                        environment,
-                        cgroups,
-                        devices,
-                        enclosure,
-                        new ContainerLaunch(
-                                engine,
-                                confinement.images(directories.tools()),
-                                searchPath,
-                                devices.mounts()),
-                        containers,
-                        probes,
-                        attachments,
-                        uploads,
-                        new SetupCache(directories),
-                        bootId);
+                new Launcher(
+                        new NodeParts(
+                                directories,
+                                gangs,
+                                environment,
+                                cgroups,
+                                leftovers::remove,
+                                devices,
+                                enclosure,
+                                new ContainerLaunch(
+                                        engine,
+                                        confinement.images(directories.tools()),
+                                        searchPath,
+                                        devices.mounts()),
+                                containers,
+                                probes,
+                                attachments,
+                                uploads,
+                                new SetupCache(directories),
+                                bootId));
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.spares = new WarmSpares(launch, leftovers, timer);
         spares.endInherited(adoption);
         ShmFolder.leaveDeleted(directories.workers());
         this.stops = new StopSignals(signals);
         this.disk = new DiskWatch(directories.workers(), stops);
-        this.steps = new StepProcesses(this::find, stops, enclosure, containers);
-        this.access =
-                new WorkerAccess(
-                        this::find,
-                        enclosure,
-                        engine,
-                        containers,
-                        attachments,
-                        new WorkerOutputs(directories, enclosure),
-                        stops);
+        this.steps = new StepProcesses(this::find, stops, launch);
+        this.access = new WorkerAccess(this::find, launch, engine, stops);
         this.listener = listener;
         this.starts = new WorkerStarts(this, launch, listener);
         this.finishers = pool("stoker-finish-");
@@ -239,6 +234,10 @@ public final class ProcessWorkers implements AutoCloseable {
                 LAUNCHERS, SLOW_MILLIS, Thread.ofPlatform().daemon().name(name, 0).factory());
     }
 
+    public Launcher launcher() {
+        return launch;
+    }
+
     public WorkerStarts starts() {
         return starts;
     }
@@ -247,7 +246,7 @@ public final class ProcessWorkers implements AutoCloseable {
     void fail(WorkerKey key, WorkerExit exit) {
         spares.refused(key);
         WorkerDirectory.of(directories.workers(), key).explain(exit.message());
-        undoStart(key);
+        launch.cleanUp(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
         listener.down(
@@ -255,24 +254,6 @@ public final class ProcessWorkers implements AutoCloseable {
                 full
                         ? WorkerExitBuilder.builder(exit).cause(Cause.NODE).refused(true).build()
                         : exit);
-    }
-
-    /// Releases what a start has taken. It can be repeated.
-    void undoStart(WorkerKey key) {
-        gangs.forget(key);
-        probes.forget(key);
-        attachments.forget(key);
-        attempt(key, () -> devices.release(key));
-        leftovers.remove(cgroups.find(key.directoryName()));
-        cgroups.release(key.directoryName());
-        releaseFiles(key);
-    }
-
-    private void releaseFiles(WorkerKey key) {
-        WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
-        new ShortTmp(directory).remove();
-        new ShmFolder(directory.path()).leave();
-        containers.release(key, directory);
     }
 
     void watch(WorkerKey key, LiveWorker started) {
@@ -307,7 +288,7 @@ public final class ProcessWorkers implements AutoCloseable {
     }
 
     public SetupCache setups() {
-        return launch.setups();
+        return launch.node().setups();
     }
 
     public NodeUploads uploads() {
@@ -345,7 +326,7 @@ public final class ProcessWorkers implements AutoCloseable {
                                 found.spec().failureMillis()));
             }
             case Adoption.Fate.Ended(WorkerExit exit) -> {
-                releaseFiles(key);
+                launch.cleanUp(key);
                 yield new Found.Ended(exit);
             }
         };
@@ -502,16 +483,11 @@ public final class ProcessWorkers implements AutoCloseable {
     private void release(WorkerKey key, LiveWorker worker, WorkerExit exit) {
         listener.progress(new AgentInput.StopWaits(key, "its clean-up", "", CLEAN_UP_MILLIS));
         live.remove(key);
-        releaseFiles(key);
         stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
-        probes.forget(key);
-        attachments.forget(key);
         asking.remove(key);
-        gangs.forget(key);
-        attempt(key, () -> devices.release(key));
+        launch.cleanUp(key);
         attempt(key, () -> listener.down(key, exit));
-        attempt(key, () -> leftovers.remove(worker.cell()));
         if (Files.exists(worker.directory().resumed())) {
             Trees.deleteIfPossible(worker.directory().resumed());
         }

@@ -2,14 +2,16 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.HostFile;
 import io.stoker.agent.launch.LongVariables;
+import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.sandbox.ApiToken;
+import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.WorkerEnvironment;
-import io.stoker.agent.workdir.NoticeFile;
+import io.stoker.agent.start.Launcher;
+import io.stoker.agent.start.PendingStart;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.CheckpointInterval;
 import io.stoker.model.Order;
@@ -29,7 +31,7 @@ import java.util.TreeMap;
 /// stays as a link, because its processes know that one.
 ///
 /// @param spare the order with which the program was started
-record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker program) {
+record Promotion(Launcher launch, Order.StartWorker spare, LiveWorker program) {
     /// Names the file for which the program waits.
     static final String VARIABLE = "STOKER_SPARE_FILE";
 
@@ -53,10 +55,11 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         return variables;
     }
 
-    LiveWorker to(PendingStart start, Order.StartWorker order) throws IOException {
+    LiveWorker to(PendingStart start, Order.StartWorker order)
+            throws IOException, Program.NotRunnable, MasterPort.Taken {
         WorkerKey key = start.key();
         Path old = program.directory().path();
-        WorkerDirectory directory = WorkerDirectory.of(launch.directories().workers(), key);
+        WorkerDirectory directory = launch.directory(key);
         directory.deleteLeftover();
         Files.move(old, directory.path());
         Files.createSymbolicLink(old, directory.path().getFileName());
@@ -64,22 +67,22 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         long intervalMillis =
                 CheckpointInterval.advise(
                         order.recovery().saveMillis(), order.recovery().failureMillis());
-        NoticeFile.advise(directory, intervalMillis);
-        launch.gangs().know(key, order.gang());
-        launch.gangs().write(key);
-        launch.attachments().adopt(key, directory);
+        launch.node().attachments().adopt(key, directory);
 
         var places =
                 new WorkerEnvironment.Places(
-                        old, old, "", intervalMillis, launch.directories().tools());
+                        old, old, "", intervalMillis, launch.node().directories().tools());
         long now = System.currentTimeMillis();
-        SortedMap<String, String> variables = launch.environment().of(order, places, now);
-        launch.outputs(start, order, directory, variables);
+        SortedMap<String, String> variables = launch.node().environment().of(order, places, now);
+        // The spare's cores and memory are the worker's.
+        launch.node().cgroups().release(old.getFileName().toString());
+        Cell cell = launch.takeOver(start, order, variables);
         start.step("its warm spare", "");
         HostFile.write(order, old, variables);
-        WorkerGpus gpus = launch.devices().prepare(key, order, variables);
         // Only what differs, which leaves out the secrets and the token.
-        variables.entrySet().removeAll(launch.environment().of(spare, places, now).entrySet());
+        variables
+                .entrySet()
+                .removeAll(launch.node().environment().of(spare, places, now).entrySet());
         variables.remove(ApiToken.VARIABLE);
         variables
                 .keySet()
@@ -89,10 +92,6 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         // The spare has a short list of its own.
         LongVariables.moveToFiles(variables, old).forEach(name -> variables.put(name, ""));
 
-        // The spare's cores and memory are the worker's.
-        launch.cgroups().release(old.getFileName().toString());
-        Cell cell = launch.createCell(key, order);
-        launch.devices().enforce(key, gpus);
         moveProcesses(cell);
         directory.explain("it takes over the program of a warm spare");
         start.commit();
@@ -132,7 +131,7 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         var text = new StringBuilder();
         variables.forEach((name, value) -> text.append(":%s=%s\0".formatted(name, value)));
         int index = 0;
-        for (Map<String, String> rank : launch.environment().ranks(order).values()) {
+        for (Map<String, String> rank : launch.node().environment().ranks(order).values()) {
             for (Map.Entry<String, String> variable : rank.entrySet()) {
                 text.append(index)
                         .append(':')

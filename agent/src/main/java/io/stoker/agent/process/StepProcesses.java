@@ -5,6 +5,8 @@ import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.LongVariables;
 import io.stoker.agent.launch.RankStarter;
+import io.stoker.agent.launch.ShellFragment;
+import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Signals;
@@ -17,6 +19,7 @@ import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.setup.SetupCache;
+import io.stoker.agent.start.Launcher;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.SmallFile;
@@ -96,7 +99,7 @@ public final class StepProcesses {
     }
 
     /// The part opens its outputs itself: a pipe that nobody reads would hold up the agent.
-    private static final String OPEN = "exec >>\"$1\" 2>>\"$2\"; shift 2; exec \"$@\"";
+    private static final String OPEN = "exec >>\"$1\" 2>>\"$2\"; shift 2\n";
 
     /// The file in a part's folder that holds what was piped into its `srun`.
     public static final String INPUT = "input";
@@ -115,6 +118,7 @@ public final class StepProcesses {
 
     private final Function<WorkerKey, Optional<LiveWorker>> workers;
     private final StopSignals stops;
+    private final Launcher launcher;
     private final Enclosure enclosure;
     private final BatchContainers containers;
     private final Map<Started, Process> children = new ConcurrentHashMap<>();
@@ -124,11 +128,11 @@ public final class StepProcesses {
     StepProcesses(
             Function<WorkerKey, Optional<LiveWorker>> workers,
             StopSignals stops,
-            Enclosure enclosure,
-            BatchContainers containers) {
-        this.containers = containers;
+            Launcher launcher) {
+        this.launcher = launcher;
+        this.containers = launcher.node().batchContainers();
         this.workers = workers;
-        this.enclosure = enclosure;
+        this.enclosure = launcher.node().enclosure();
         this.stops = stops;
     }
 
@@ -204,34 +208,27 @@ public final class StepProcesses {
             throw new NotStarted(notRunnable.code(), notRunnable.message());
         }
         Path ranks = createFiles(directory.path(), part, user, worker.cell().oomKills());
-        List<String> command =
-                RankStarter.command(
-                        new RankStarter.Manner(
-                                ranks.resolve("pipe"),
-                                worker.directory().stopFile(),
-                                part.graceMillis(),
-                                List.of(),
-                                part.lines()),
-                        part.tasks(),
-                        argv);
-        command = new ArrayList<>(wrappers.hold().apply(command));
-        command.addAll(
-                0,
-                List.of(
-                        "/bin/sh",
-                        "-c",
-                        OPEN,
-                        "stoker-step",
-                        part.output().toString(),
-                        part.error().toString()));
+        var manner =
+                new RankStarter.Manner(
+                        ranks.resolve("pipe"),
+                        worker.directory().stopFile(),
+                        part.graceMillis(),
+                        List.of(),
+                        part.lines());
+        WorkerCommand inside =
+                WorkerCommand.of(argv)
+                        .after(RankStarter.fragment(manner, part.tasks()))
+                        .wrapped(wrappers.hold())
+                        .after(ShellFragment.preparing("step", OPEN, part.output(), part.error()));
         Map<String, String> outside = environment;
         if (user.isPresent() || !work.equals(part.directory())) {
-            command = Handover.command(work, command);
+            inside = inside.after(Handover.entering(work));
             outside = Handover.carrying(environment);
             // By this the lease guard knows its shim.
             outside.put("STOKER_NOTIFY", worker.directory().notifications().toString());
         }
-        command = wrappers.export().apply(enclosure.confine(worker.directory(), command));
+        List<String> command =
+                wrappers.export().apply(launcher.confine(worker.directory(), inside));
         ProcessBuilder builder =
                 new ProcessBuilder(
                                 enclosure.command(

@@ -2,11 +2,11 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.MasterPort;
-import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Program;
-import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.setup.SetupCache;
+import io.stoker.agent.start.Launcher;
+import io.stoker.agent.start.PendingStart;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import java.io.IOException;
@@ -60,13 +60,13 @@ public final class WarmSpares {
         }
     }
 
-    private final WorkerLaunch launch;
+    private final Launcher launch;
     private final Leftovers leftovers;
     private final ScheduledExecutorService timer;
     private final List<Spare> spares = new ArrayList<>();
     private int nextNumber = FIRST_NUMBER;
 
-    WarmSpares(WorkerLaunch launch, Leftovers leftovers, ScheduledExecutorService timer) {
+    WarmSpares(Launcher launch, Leftovers leftovers, ScheduledExecutorService timer) {
         this.launch = launch;
         this.leftovers = leftovers;
         this.timer = timer;
@@ -78,7 +78,7 @@ public final class WarmSpares {
 
     /// Ends those of an earlier agent.
     synchronized void endInherited(Adoption adoption) {
-        try (var entries = Files.newDirectoryStream(launch.directories().workers())) {
+        try (var entries = Files.newDirectoryStream(launch.node().directories().workers())) {
             for (Path entry : entries) {
                 Matcher name = NAME.matcher(entry.getFileName().toString());
                 if (name.matches()) {
@@ -112,13 +112,11 @@ public final class WarmSpares {
         known.ifPresent(this::end);
         var key = new WorkerKey(order.jobId(), order.epoch(), nextNumber++);
         var variables = new TreeMap<>(order.spec().environment());
-        variables.put(
-                Promotion.VARIABLE,
-                Promotion.file(WorkerDirectory.of(launch.directories().workers(), key)).toString());
+        variables.put(Promotion.VARIABLE, Promotion.file(launch.directory(key)).toString());
         var alone =
                 new Order.Gang(
-                        List.of(launch.environment().nodeName()),
-                        launch.environment().address(),
+                        List.of(launch.node().environment().nodeName()),
+                        launch.node().environment().address(),
                         0,
                         List.of(key.rank()));
         var spare =
@@ -142,10 +140,11 @@ public final class WarmSpares {
         LiveWorker program = null;
         try {
             program =
-                    launch.start(
-                            new PendingStart(spare.key, () -> Long.MAX_VALUE),
-                            spare.order,
-                            Optional.empty());
+                    LiveWorker.of(
+                            launch.start(
+                                    new PendingStart(spare.key, () -> Long.MAX_VALUE),
+                                    spare.order,
+                                    Optional.empty()));
         } catch (IOException | RuntimeException | Program.NotRunnable | MasterPort.Taken failed) {
             LOG.warn("a spare of job {} stays cold: {}", spare.key.jobId(), failed.toString());
         }
@@ -190,7 +189,8 @@ public final class WarmSpares {
     }
 
     /// {@return the spare's program as this worker; empty if it must start cold}
-    Optional<LiveWorker> promote(PendingStart start, Order.StartWorker order) throws IOException {
+    Optional<LiveWorker> promote(PendingStart start, Order.StartWorker order)
+            throws IOException, Program.NotRunnable, MasterPort.Taken {
         Spare spare = take(start.key(), order).orElse(null);
         if (spare == null || spare.program == null) {
             return Optional.empty();
@@ -201,9 +201,9 @@ public final class WarmSpares {
             synchronized (this) {
                 spares.remove(spare);
             }
-            forget(spare.key);
+            launch.cleanUpSpare(spare.key);
             return Optional.of(worker);
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException | Program.NotRunnable | MasterPort.Taken failed) {
             end(spare);
             throw failed;
         }
@@ -261,20 +261,11 @@ public final class WarmSpares {
     }
 
     private void delete(WorkerKey key, @Nullable LiveWorker program) {
-        WorkerDirectory directory = WorkerDirectory.of(launch.directories().workers(), key);
+        WorkerDirectory directory = launch.directory(key);
         if (program != null) {
             leftovers.sweep(program, List.of(program.shim()));
         }
-        new ShortTmp(directory).remove();
-        new ShmFolder(directory.path()).leave();
-        forget(key);
+        launch.cleanUp(key);
         Trees.deleteIfPossible(directory.path());
-    }
-
-    private void forget(WorkerKey key) {
-        launch.attachments().forget(key);
-        launch.devices().release(key);
-        leftovers.remove(launch.cgroups().find(key.directoryName()));
-        launch.cgroups().release(key.directoryName());
     }
 }

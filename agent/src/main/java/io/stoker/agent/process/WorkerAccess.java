@@ -5,6 +5,8 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.WorkerOutputs;
+import io.stoker.agent.launch.ShellFragment;
+import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Pty;
 import io.stoker.agent.os.Spawn;
@@ -13,6 +15,8 @@ import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.setup.SetupCache;
+import io.stoker.agent.start.Attachments;
+import io.stoker.agent.start.Launcher;
 import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -46,10 +50,10 @@ public final class WorkerAccess {
             """
             [ -z "$1" ] || export TERM="$1"; shift
             [ $# -gt 0 ] || set -- "$(command -v bash || echo /bin/sh)"
-            exec "$@"
             """;
 
     private final Function<WorkerKey, Optional<LiveWorker>> workers;
+    private final Launcher launcher;
     private final Enclosure enclosure;
     private final Engine engine;
     private final BatchContainers containers;
@@ -59,19 +63,17 @@ public final class WorkerAccess {
 
     WorkerAccess(
             Function<WorkerKey, Optional<LiveWorker>> workers,
-            Enclosure enclosure,
+            Launcher launcher,
             Engine engine,
-            BatchContainers containers,
-            Attachments attachments,
-            WorkerOutputs outputs,
             StopSignals stops) {
         this.stops = stops;
-        this.outputs = outputs;
         this.workers = workers;
-        this.enclosure = enclosure;
+        this.launcher = launcher;
         this.engine = engine;
-        this.containers = containers;
-        this.attachments = attachments;
+        this.enclosure = launcher.node().enclosure();
+        this.containers = launcher.node().batchContainers();
+        this.attachments = launcher.node().attachments();
+        this.outputs = new WorkerOutputs(launcher.node().directories(), enclosure);
     }
 
     /// A command that is ready to start in a session of its own.
@@ -190,21 +192,23 @@ public final class WorkerAccess {
                                     engine,
                                     enginePid(worker),
                                     terminal,
-                                    argv.isEmpty()
-                                            ? List.of("/bin/sh", "-c", ENTER, "exec", "")
-                                            : argv));
+                                    argv.isEmpty() ? entering("", argv).words() : argv));
             return new Command(words, environment, Path.of("/"));
         }
-        List<String> inside =
-                new ArrayList<>(List.of("/bin/sh", "-c", ENTER, "exec", terminal.orElse("")));
-        inside.addAll(argv);
-        inside = containers.besideScript(directory, inside);
+        WorkerCommand inside =
+                entering(terminal.orElse(""), argv)
+                        .wrapped(all -> containers.besideScript(directory, all));
         // The shim's environment is in the form that Handover unpacks, where the job has another
         // user.
         words.addAll(
-                enclosure.confine(directory, Handover.command(workingDirectory(worker), inside)));
+                launcher.confine(
+                        directory, inside.after(Handover.entering(workingDirectory(worker)))));
         return new Command(
                 words, Handover.adding(environment, Promotion.changes(directory)), Path.of("/"));
+    }
+
+    private static WorkerCommand entering(String terminal, List<String> argv) {
+        return WorkerCommand.of(argv).after(ShellFragment.preparing("exec", ENTER, terminal));
     }
 
     private static Optional<ProcessStat> childOf(long pid, List<ProcessStat> all) {

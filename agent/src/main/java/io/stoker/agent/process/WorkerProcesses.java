@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
@@ -20,13 +21,10 @@ import java.util.stream.Stream;
 /// that left the worker's session, as the ranks of `torchrun` do.
 final class WorkerProcesses {
 
-    /// Marks an engine of containers: it handles every signal and passes it on, and is no rank.
-    static final String ENGINE = "STOKER_CONTAINER_ENGINE";
-
     /// What tells ranks apart: a process that starts others with other values is a launcher.
     private static final List<String> IDENTITY =
             List.of(
-                    ENGINE,
+                    Engine.VARIABLE,
                     "RANK",
                     "LOCAL_RANK",
                     "SLURM_PROCID",
@@ -172,7 +170,9 @@ final class WorkerProcesses {
         }
         SortedMap<String, String> identity = identity(reader.environment(parent.pid()));
         boolean forwards =
-                identity.containsKey(ENGINE) ? process.equals(leader) : isAnother(leader, identity);
+                identity.containsKey(Engine.VARIABLE)
+                        ? process.equals(leader)
+                        : isAnother(leader, identity);
         return forwards ? Optional.of(parent) : Optional.empty();
     }
 

@@ -9,8 +9,11 @@ import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.ElasticPool;
 import io.stoker.agent.sandbox.JobUsers;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.start.Launcher;
+import io.stoker.agent.start.PendingStart;
+import io.stoker.agent.start.Restored;
+import io.stoker.agent.start.WrapperWait;
 import io.stoker.agent.workdir.StartMarker;
-import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Cause;
 import io.stoker.model.Order;
@@ -37,7 +40,7 @@ public final class WorkerStarts {
     private static final long RETRY_MILLIS = 1_000;
 
     private final ProcessWorkers workers;
-    private final WorkerLaunch launch;
+    private final Launcher launch;
     private final WorkerListener listener;
     private final ElasticPool launchers = ProcessWorkers.pool("stoker-launch-");
     private final ElasticPool aborters = ProcessWorkers.pool("stoker-abort-");
@@ -53,7 +56,7 @@ public final class WorkerStarts {
     private final Set<WorkerKey> reported = ConcurrentHashMap.newKeySet();
     private final Map<WorkerKey, WorkerExit> killed = new ConcurrentHashMap<>();
 
-    WorkerStarts(ProcessWorkers workers, WorkerLaunch launch, WorkerListener listener) {
+    WorkerStarts(ProcessWorkers workers, Launcher launch, WorkerListener listener) {
         this.workers = workers;
         this.launch = launch;
         this.listener = listener;
@@ -92,7 +95,7 @@ public final class WorkerStarts {
             return;
         }
         start.step("the starts before it", "", 0, launched::get);
-        launch.gangs().set(start.key(), order.gang());
+        launch.node().gangs().set(start.key(), order.gang());
         launchers.execute(() -> {
             launched.incrementAndGet();
             launching.put(start, job);
@@ -109,7 +112,10 @@ public final class WorkerStarts {
         LiveWorker worker;
         try {
             Optional<LiveWorker> warm = workers.spares().promote(start, order);
-            worker = warm.isPresent() ? warm.get() : launch.start(start, order, restored);
+            worker =
+                    warm.isPresent()
+                            ? warm.get()
+                            : LiveWorker.of(launch.start(start, order, restored));
         } catch (IOException | RuntimeException | Program.NotRunnable | MasterPort.Taken failed) {
             fail(start, exitOf(failed));
             return;
@@ -118,7 +124,7 @@ public final class WorkerStarts {
             workers.watch(key, worker);
             inWrappers.put(key, start.step());
         } else {
-            workers.undoStart(key);
+            launch.cleanUp(key);
         }
     }
 
@@ -157,7 +163,7 @@ public final class WorkerStarts {
         if (finish(start)) {
             workers.fail(start.key(), exit);
         } else {
-            workers.undoStart(start.key());
+            launch.cleanUp(start.key());
         }
     }
 
@@ -189,12 +195,12 @@ public final class WorkerStarts {
     }
 
     private StartMarker marker(WorkerKey key) {
-        return new StartMarker(WorkerDirectory.of(launch.directories().workers(), key));
+        return new StartMarker(launch.directory(key));
     }
 
     /// Watches the wrappers of a worker that an earlier agent started.
     void adopt(WorkerKey key) {
-        inWrappers.put(key, StartSteps.afterAdoption(key, marker(key).directory()));
+        inWrappers.put(key, WrapperWait.afterAdoption(key, marker(key).directory()));
     }
 
     /// Tells the listener which processes have not reached their programs. One thread at a time.

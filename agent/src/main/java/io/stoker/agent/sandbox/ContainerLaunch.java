@@ -10,6 +10,7 @@ import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.device.NodeMounts;
 import io.stoker.agent.device.WorkerGpus;
+import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.PythonPackage;
@@ -147,7 +148,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
             Order.StartWorker order,
             WorkerDirectory directory,
             Image image,
-            List<String> argv,
+            WorkerCommand program,
             SortedMap<String, String> variables,
             Path work,
             ContainerFolders folders,
@@ -180,7 +181,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
             String timedOutFile = directory.timedOutFile().toString();
             command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile, timedOutFile));
         }
-        command.addAll(entersItself ? Handover.command(work, argv) : argv);
+        command.addAll((entersItself ? program.after(Handover.entering(work)) : program).words());
         return of(directory)
                 .prepare(
                         engine,

@@ -4,6 +4,7 @@ import io.stoker.agent.cgroup.DiskRate;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Limits;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.Privileges;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +24,6 @@ import java.util.Optional;
 public final class Enclosure {
     private static final int LEAST_PROCESSES = 4_096;
     private static final int PROCESSES_A_CORE = 1_024;
-    private static final String OWN_TMP =
-            "mount --bind \"$1\" /tmp || exit 126; shift; exec \"$@\"";
-
     private final Confinement confinement;
 
     private final int processes;
@@ -75,28 +72,25 @@ public final class Enclosure {
         return users.of(directory);
     }
 
-    /// {@return the command that runs `argv` as a worker's user, with a `/tmp` of its own where
-    /// they have one}
-    public List<String> confine(WorkerDirectory directory, List<String> argv) throws IOException {
-        List<String> command = new ArrayList<>(new ShortTmp(directory).wrapper());
-        command.addAll(PrivateShm.wrapper(directory));
-        if (confinement.privateTmp()) {
-            command.addAll(
-                    List.of(
-                            "/usr/bin/unshare",
-                            "--mount",
-                            "/bin/sh",
-                            "-c",
-                            OWN_TMP,
-                            "stoker-tmp",
-                            directory.temporary().toString()));
-        }
-        user(directory).map(JobUser::become).ifPresent(command::addAll);
-        command.addAll(argv);
-        return command;
+    /// {@return the command that makes these mounts as root, and becomes the worker's user}
+    public WorkerCommand confine(
+            WorkerDirectory directory, List<Bind> mounts, WorkerCommand command)
+            throws IOException {
+        Optional<JobUser> user = user(directory);
+        return Bind.around(
+                mounts,
+                user.isEmpty() || confinement.newPrivileges(),
+                command.after(user.map(JobUser::become).orElse(List.of())));
     }
 
-    /// Refuses a folder that [#confine] would hide, by its name or by where its links lead.
+    /// {@return a worker's own `/tmp`, where workers have one}
+    public Optional<Bind> ownTmp(WorkerDirectory directory) {
+        return confinement.privateTmp()
+                ? Optional.of(new Bind(directory.temporary(), Path.of("/tmp")))
+                : Optional.empty();
+    }
+
+    /// Refuses a folder that [#ownTmp] would hide, by its name or by where its links lead.
     public void requireVisible(String field, Path folder, Optional<JobUser> user)
             throws IOException, Program.NotRunnable {
         if (!confinement.privateTmp()) {

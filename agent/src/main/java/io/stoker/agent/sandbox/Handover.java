@@ -1,8 +1,7 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.launch.ShellFragment;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,8 +26,7 @@ public final class Handover {
               unset "STOKER_CARRIED_$STOKER_CARRIED"
               STOKER_CARRIED=$((STOKER_CARRIED - 1))
             done
-            unset STOKER_CARRIED
-            exec "$@"
+            unset STOKER_CARRIED IFS
             """;
 
     private static final String COUNT = "STOKER_CARRIED";
@@ -74,11 +72,8 @@ public final class Handover {
         return environment.containsKey(COUNT) ? carrying(all) : all;
     }
 
-    /// {@return the command that enters `work`, sets what was carried, and becomes `argv`}
-    public static List<String> command(Path work, List<String> argv) {
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "workdir", work.toString()));
-        command.addAll(argv);
-        return command;
+    /// {@return what enters `work`, and sets the variables that were carried}
+    public static ShellFragment entering(Path work) {
+        return ShellFragment.preparing("workdir", TEXT, work);
     }
 }

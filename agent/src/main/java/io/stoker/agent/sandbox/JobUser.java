@@ -8,6 +8,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
@@ -16,6 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// @param personal whether it is the submitter's account, whose files other jobs must not read
 public record JobUser(Account account, boolean personal) {
     public static final Duration CHOWN_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final int MAX_NEW_FILES = 16;
 
     public String name() {
         return account.name();
@@ -122,9 +127,53 @@ public record JobUser(Account account, boolean personal) {
         }
     }
 
+    private void give(List<Path> all) throws IOException {
+        List<Path> trees = new ArrayList<>();
+        for (Path one : all) {
+            if (!giveNew(one)) {
+                trees.add(one);
+            }
+        }
+        if (!trees.isEmpty()) {
+            giveTrees(trees);
+        }
+    }
+
+    /// Gives a file, or a folder of plain files that only root can change, without a program.
+    private boolean giveNew(Path path) throws IOException {
+        List<Path> entries = new ArrayList<>();
+        if (isOnlyRoots(path, "isDirectory")) {
+            try (Stream<Path> inside = Files.list(path)) {
+                inside.limit(MAX_NEW_FILES + 1).forEach(entries::add);
+            }
+        } else if (!isOnlyRoots(path, "isRegularFile")) {
+            return (int) Files.getAttribute(path, "unix:uid") == uid() && Files.isRegularFile(path);
+        }
+        for (Path entry : entries) {
+            if (entries.size() > MAX_NEW_FILES || !isOnlyRoots(entry, "isRegularFile")) {
+                return false;
+            }
+        }
+        entries.add(path);
+        for (Path entry : entries) {
+            Files.setAttribute(entry, "unix:gid", gid(), LinkOption.NOFOLLOW_LINKS);
+            Files.setAttribute(entry, "unix:uid", uid(), LinkOption.NOFOLLOW_LINKS);
+        }
+        return true;
+    }
+
+    private static boolean isOnlyRoots(Path path, String kind) throws IOException {
+        Map<String, Object> found =
+                Files.readAttributes(path, "unix:uid,mode," + kind, LinkOption.NOFOLLOW_LINKS);
+        return Boolean.TRUE.equals(found.get(kind))
+                && Objects.equals(found.get("uid"), 0)
+                && found.get("mode") instanceof Integer mode
+                && (mode & 0022) == 0;
+    }
+
     /// Another worker of the job may start meanwhile and replace a folder by a link; `chown`
     /// follows none.
-    private void give(List<Path> all) throws IOException {
+    private void giveTrees(List<Path> all) throws IOException {
         List<String> command =
                 new ArrayList<>(
                         List.of("chown", "-R", "-h", "--from=0", uid() + ":" + gid(), "--"));

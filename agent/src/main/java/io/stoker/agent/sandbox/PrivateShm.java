@@ -7,28 +7,18 @@ import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import io.stoker.model.PolicySpec;
-import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Decides whether a worker gets its attempt's [ShmFolder] as `/dev/shm`, and mounts it for each of
 /// its programs. Safe for any thread.
 public final class PrivateShm {
-
-    private static final Duration TRIAL_TIMEOUT = Duration.ofMinutes(1);
-
-    /// Only `/dev/shm` stops propagating, so automounts and a job's own mounts work as on the node.
-    private static final String MOUNT =
-            """
-            _mount() { LD_PRELOAD= LD_LIBRARY_PATH= /bin/mount -n "$@" /dev/shm || exit 126; }
-            _mount --make-slave; _mount --bind "$1"; shift; exec "$@"
-            """;
 
     @GuardedBy("this")
     private @Nullable Boolean mountable;
@@ -114,33 +104,19 @@ public final class PrivateShm {
 
     /// Tries it: root in a container may not be allowed to mount.
     public static boolean works() {
-        var trial =
-                new ProcessBuilder(wrapper(ShmFolder.NODE))
-                        .redirectError(ProcessBuilder.Redirect.DISCARD);
         try {
             return Engine.root()
                     && Files.isWritable(ShmFolder.NODE)
-                    && ProcessTimeout.start(trial, TRIAL_TIMEOUT).onExit().join().exitValue() == 0;
+                    && new Bind(ShmFolder.NODE, ShmFolder.NODE).works();
         } catch (IOException noUnshare) {
             return false;
         }
     }
 
-    /// {@return words in front of each program of the worker}
-    static List<String> wrapper(WorkerDirectory directory) {
+    public static Optional<Bind> mount(WorkerDirectory directory) {
         var shm = new ShmFolder(directory.path());
-        return shm.isPrivate() ? wrapper(shm.path()) : List.of();
-    }
-
-    private static List<String> wrapper(Path folder) {
-        return List.of(
-                "/usr/bin/unshare",
-                "--mount",
-                "--propagation=unchanged",
-                "/bin/sh",
-                "-c",
-                MOUNT,
-                "stoker-shm",
-                folder.toString());
+        return shm.isPrivate()
+                ? Optional.of(new Bind(shm.path(), ShmFolder.NODE))
+                : Optional.empty();
     }
 }

@@ -4,15 +4,14 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
-import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /// Gives a worker's `tmp` a name that leaves room for sockets, and that is the same on all nodes of
@@ -22,11 +21,8 @@ import java.util.UUID;
 /// A name that exists is never trusted. A second worker of a job on one machine gets the same name
 /// in a mount namespace of its own, or else a random one.
 public record ShortTmp(WorkerDirectory directory) {
-    private static final Duration TRIAL_TIMEOUT = Duration.ofMinutes(1);
     private static final Path OF_ROOT = Path.of("/run/stoker-tmp");
     private static final String OF_OTHERS = "/tmp/stoker-tmp-";
-    private static final String COVER =
-            "/bin/mount -n --bind \"$1\" \"$2\" || exit 126; shift 2; exec \"$@\"";
 
     /// Makes the link. Where that is impossible, the folder keeps its long name.
     public void create(Order.StartWorker order) throws IOException {
@@ -91,12 +87,9 @@ public record ShortTmp(WorkerDirectory directory) {
         }
     }
 
-    /// Tries it once: root in a container may not be allowed to mount.
     private boolean cover(String name) throws IOException {
         Path own = Files.createSymbolicLink(passable(ownLinks()).resolve(name), directory.path());
-        ProcessBuilder trial =
-                new ProcessBuilder(wrapper()).redirectError(ProcessBuilder.Redirect.DISCARD);
-        if (ProcessTimeout.start(trial, TRIAL_TIMEOUT).onExit().join().exitValue() == 0) {
+        if (new Bind(ownLinks(), OF_ROOT).works()) {
             return true;
         }
         Files.delete(own);
@@ -104,20 +97,11 @@ public record ShortTmp(WorkerDirectory directory) {
         return false;
     }
 
-    /// {@return words in front of each program of the worker; usually none}
-    List<String> wrapper() {
+    /// {@return what gives a second worker the name of the first; usually none}
+    public Optional<Bind> mount() {
         return Files.isDirectory(ownLinks())
-                ? List.of(
-                        "/usr/bin/unshare",
-                        "--mount",
-                        "--propagation=slave",
-                        "/bin/sh",
-                        "-c",
-                        COVER,
-                        "stoker-tmp",
-                        ownLinks().toString(),
-                        OF_ROOT.toString())
-                : List.of();
+                ? Optional.of(new Bind(ownLinks(), OF_ROOT))
+                : Optional.empty();
     }
 
     /// {@return the worker's `TMPDIR`}

@@ -93,10 +93,11 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
                 || canEnter(own);
     }
 
-    /// For the message only: the worker enters the folder itself, see [Handover].
+    /// For the message only: the worker enters the folder itself, see [Handover]. A look at
+    /// its `.` needs the same right.
     private boolean canEnter(Path path) throws IOException {
         return user.isPresent()
-                ? ChosenFolders.succeeds(enclosure, user, "cd -P -- \"$1\"", path)
+                ? user.get().access(() -> Files.isDirectory(path.resolve(".")))
                 : Files.isDirectory(path) && Files.isExecutable(path);
     }
 

@@ -1,10 +1,9 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.agent.launch.ShellFragment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 
 /// Tells whether a worker's process has got through its wrappers, such as a container's engine, to
 /// the job's program. The file `starting` is emptied just before that, which needs no free disk.
@@ -17,20 +16,16 @@ public record StartMarker(WorkerDirectory directory) {
             case $1 in /*) true 2>/dev/null <"$1" ;; esac
             true >"$_marker" || exit 126
             trap 'echo >"$_marker"' EXIT
-            exec "$@"
             """;
 
     Path file() {
         return directory.path().resolve("starting");
     }
 
-    /// Sets the marker, and returns the command that clears it and becomes `argv`.
-    public List<String> set(List<String> argv) throws IOException {
+    /// Sets the marker, and returns what clears it. That must run last before the program.
+    public ShellFragment set() throws IOException {
         Files.writeString(file(), "\n");
-        return Stream.concat(
-                        Stream.of("/bin/sh", "-c", TEXT, "stoker-start", file().toString()),
-                        argv.stream())
-                .toList();
+        return ShellFragment.preparing("start", TEXT, file());
     }
 
     /// {@return whether the program has not run}

@@ -40,15 +40,17 @@ class RankStarterTest {
         argv.addAll(List.of(arguments));
         List<String> command = new ArrayList<>(List.of("setsid"));
         command.addAll(
-                RankStarter.command(
-                        new RankStarter.Manner(
-                                directory.resolve("pipe"),
-                                directory.resolve("stopped"),
-                                graceMillis,
-                                List.of(75),
-                                lines),
-                        variables,
-                        argv));
+                WorkerCommand.of(argv)
+                        .after(
+                                RankStarter.fragment(
+                                        new RankStarter.Manner(
+                                                directory.resolve("pipe"),
+                                                directory.resolve("stopped"),
+                                                graceMillis,
+                                                List.of(75),
+                                                lines),
+                                        variables))
+                        .words());
         Path output = directory.resolve("output");
         Path input = Files.writeString(directory.resolve("input"), "from outside\n");
         Process process =
@@ -184,11 +186,10 @@ class RankStarterTest {
         ranks.put(0, new TreeMap<>(Map.of("A", "1 B=2")));
 
         assertThatThrownBy(() ->
-                        RankStarter.command(
+                        RankStarter.fragment(
                                 new RankStarter.Manner(
                                         directory, directory, 0, List.of(), Lines.DIRECT),
-                                ranks,
-                                List.of("/bin/true")))
+                                ranks))
                 .hasMessageContaining("without white space");
     }
 }

@@ -1,4 +1,4 @@
-package io.stoker.agent.process;
+package io.stoker.agent.start;
 
 import java.nio.file.Path;
 

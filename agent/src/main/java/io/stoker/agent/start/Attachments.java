@@ -1,4 +1,4 @@
-package io.stoker.agent.process;
+package io.stoker.agent.start;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -78,7 +78,7 @@ public final class Attachments {
     }
 
     /// Reads what an earlier agent has prepared.
-    void adopt(WorkerKey key, WorkerDirectory directory) {
+    public void adopt(WorkerKey key, WorkerDirectory directory) {
         try {
             Map<String, Long> note = new TreeMap<>();
             Files.readAllLines(directory.path().resolve(NOTE))
@@ -172,7 +172,7 @@ public final class Attachments {
         return timedOut;
     }
 
-    void closeUnclaimed() {
+    public void closeUnclaimed() {
         unclaimed.forEach((key, pipe) -> {
             if (System.nanoTime() - pipe.madeNanos() > ATTACH_NANOS) {
                 closeInput(key);

@@ -1,4 +1,4 @@
-package io.stoker.agent.process;
+package io.stoker.agent.start;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.core.AgentInput;
@@ -17,7 +17,7 @@ public final class PendingStart {
     private static final long POLL_MILLIS = 500;
 
     /// The node's lease ran out, so the job may run elsewhere by now.
-    static final class LeaseOver extends RuntimeException {
+    public static final class LeaseOver extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -42,7 +42,7 @@ public final class PendingStart {
     @GuardedBy("this")
     private List<Object> reported = List.of();
 
-    PendingStart(WorkerKey key, LongSupplier leaseEndsAt) {
+    public PendingStart(WorkerKey key, LongSupplier leaseEndsAt) {
         this.key = key;
         this.leaseEndsAt = leaseEndsAt;
         this.step = new AgentInput.StartWaits(key, "its agent", "", 0);
@@ -72,12 +72,12 @@ public final class PendingStart {
         counter = progress;
     }
 
-    synchronized AgentInput.StartWaits step() {
+    public synchronized AgentInput.StartWaits step() {
         return step;
     }
 
     /// Reports each change from now on. Polling keeps quick starts from reporting anything.
-    void reportTo(WorkerListener listener) {
+    public void reportTo(WorkerListener listener) {
         CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> report(listener));
     }
@@ -96,9 +96,9 @@ public final class PendingStart {
     /// Must be the last call before the worker's process is made.
     ///
     /// @return what is left of the lease, in milliseconds
-    synchronized long commit() {
+    public synchronized long commit() {
         requireWanted();
-        long now = LeaseGuard.now();
+        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         long endsAt = Math.min(leaseEndsAt.getAsLong(), now + LostAfter.MAX_MILLIS);
         if (now >= endsAt) {
             throw new LeaseOver();
@@ -115,12 +115,12 @@ public final class PendingStart {
     }
 
     /// {@return whether this call ended the start before its [#commit]}
-    synchronized boolean abort() {
+    public synchronized boolean abort() {
         return state == State.PREPARING && finish();
     }
 
     /// {@return whether this call ended the start, so that its caller reports the result}
-    synchronized boolean finish() {
+    public synchronized boolean finish() {
         boolean first = state != State.OVER;
         state = State.OVER;
         return first;

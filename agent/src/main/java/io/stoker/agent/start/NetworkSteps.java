@@ -1,0 +1,107 @@
+package io.stoker.agent.start;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.MasterPort;
+import io.stoker.agent.launch.MpiLaunchers;
+import io.stoker.agent.launch.WorkerCommand;
+import io.stoker.agent.probe.ReplicaProbes;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.WorkerEnvironment;
+import io.stoker.agent.workdir.GangFile;
+import io.stoker.agent.workdir.MapProgram;
+import io.stoker.agent.workdir.NoticeFile;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.util.List;
+
+/// The steps by which others reach a worker.
+final class NetworkSteps {
+
+    private NetworkSteps() {}
+
+    record MeetingPort(GangFile gangs) implements LaunchStep {
+        @Override
+        public String name() {
+            return "the port of its gang";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws MasterPort.Taken {
+            Order.StartWorker ordered = launch.order;
+            launch.order =
+                    MpiLaunchers.asBatch(
+                            MasterPort.settle(ordered),
+                            WorkerEnvironment.argv(ordered.spec().workload()));
+            if (launch.order.gang() != ordered.gang()) {
+                gangs.set(launch.key, launch.order.gang());
+            }
+        }
+    }
+
+    /// Writes the files through which a running worker learns of changes.
+    record Gang(GangFile gangs) implements LaunchStep {
+        @Override
+        public String name() {
+            return OwnFolderSteps.NAME;
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException {
+            launch.waitsFor(launch.directory.gang());
+            NoticeFile.advise(launch.directory, launch.checkpointIntervalMillis());
+            gangs.know(launch.key, launch.order.gang());
+            gangs.write(launch.key);
+        }
+
+        @Override
+        public void cleanUp(WorkerKey key, WorkerDirectory worker) {
+            gangs.forget(key);
+        }
+    }
+
+    record Ports(Attachments attachments) implements LaunchStep {
+        @Override
+        public String name() {
+            return "its ports";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException {
+            attachments.prepare(launch.key, launch.order, launch.directory, launch.variables);
+        }
+
+        @Override
+        public void cleanUp(WorkerKey key, WorkerDirectory worker) {
+            attachments.forget(key);
+        }
+    }
+
+    /// Makes the first form of the command, which can name a replica's port.
+    record Probes(ReplicaProbes probes) implements LaunchStep {
+        @Override
+        public String name() {
+            return "its probes";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
+            List<String> argv =
+                    probes.prepare(
+                            launch.key,
+                            launch.order,
+                            launch.directory.path(),
+                            launch.variables,
+                            WorkerEnvironment.argv(launch.job().workload()));
+            launch.command =
+                    WorkerCommand.of(
+                            MapProgram.withListIn(
+                                    launch.directory.temporary().resolve("map-inputs"), argv));
+        }
+
+        @Override
+        public void cleanUp(WorkerKey key, WorkerDirectory worker) {
+            probes.forget(key);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.stoker.agent.start;
+
+import io.stoker.agent.container.Image;
+import io.stoker.agent.files.WrittenFiles;
+import io.stoker.agent.launch.BatchScript;
+import io.stoker.agent.launch.OutputFile;
+import io.stoker.agent.launch.RankStarter;
+import io.stoker.agent.launch.WorkerCommand;
+import io.stoker.agent.sandbox.ApiFiles;
+import io.stoker.agent.sandbox.ApiToken;
+import io.stoker.agent.sandbox.Enclosure;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.ScriptWarnings;
+import io.stoker.agent.sandbox.Secrets;
+import io.stoker.agent.sandbox.WorkerEnvironment;
+import io.stoker.agent.setup.SetupCache;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.MemoryKillNote;
+import io.stoker.agent.workdir.PythonPackage;
+import io.stoker.agent.workdir.StartMarker;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.ExitCodes;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The steps that make the command and its variables.
+final class ProgramSteps {
+
+    private ProgramSteps() {}
+
+    record Environment(NodeParts node) implements LaunchStep {
+        @Override
+        public String name() {
+            return "its checkpoint";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
+            launch.waitsFor(launch.order.recovery().path());
+            Path tools = node.directories().tools();
+            var places =
+                    new WorkerEnvironment.Places(
+                            launch.directory.path(),
+                            launch.checkpoints,
+                            resumeFrom(launch, node.directories()),
+                            launch.checkpointIntervalMillis(),
+                            tools);
+            launch.variables =
+                    node.environment().of(launch.order, places, System.currentTimeMillis());
+            launch.ranks = node.environment().ranks(launch.order);
+            ApiToken.settle(launch.variables, launch.directory.temporary());
+            new ApiFiles(tools).addTo(launch.variables);
+            new Secrets(node.directories().secrets()).settle(launch.variables, launch.job().user());
+        }
+    }
+
+    /// Writes a batch job's script, and warns of scripts that were saved on Windows.
+    record Scripts(Enclosure enclosure) implements LaunchStep {
+        @Override
+        public String name() {
+            return JobFolderSteps.WORKDIR;
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException {
+            WorkerDirectory directory = launch.directory;
+            launch.waitsFor(launch.work);
+            if (launch.isBatch()) {
+                Files.createDirectories(directory.asks());
+                launch.command =
+                        WorkerCommand.of(
+                                BatchScript.command(
+                                        launch.place(),
+                                        launch.job().workload(),
+                                        launch.command.words(),
+                                        directory.path()));
+                if (launch.user.isPresent()) {
+                    launch.user.get().own(directory.asks());
+                    if (Files.exists(BatchScript.file(directory.path()))) {
+                        launch.user.get().own(BatchScript.file(directory.path()));
+                    }
+                }
+            }
+            if (launch.unpacked) {
+                WrittenFiles.begin(directory);
+            }
+            new ScriptWarnings(directory, enclosure, launch.user).write(launch.job(), launch.work);
+        }
+    }
+
+    record Setup(NodeParts node) implements LaunchStep {
+        @Override
+        public String name() {
+            return "the files of its setup";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
+            launch.waitsFor(launch.work);
+            Optional<Path> entry =
+                    node.setups()
+                            .open(
+                                    launch.job(),
+                                    launch.directory,
+                                    launch.work,
+                                    launch.image.map(one -> one.root().toString()).orElse(""),
+                                    launch.variables,
+                                    launch.ranks.isEmpty()
+                                            ? Set.of()
+                                            : launch.ranks.firstEntry().getValue().keySet());
+            if (entry.isPresent() && launch.user.isPresent()) {
+                launch.user.get().own(entry.get());
+            }
+        }
+    }
+
+    record Executable(Directories directories) implements LaunchStep {
+        @Override
+        public String name() {
+            return WrapperWait.PROGRAM;
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
+            List<String> argv = launch.command.words();
+            if (launch.image.isEmpty()) {
+                PythonPackage.addTo(launch.variables, directories.tools());
+                SetupCache.addToPath(launch.directory, launch.variables);
+                String searchPath = launch.variables.getOrDefault("PATH", "");
+                String name = argv.getFirst();
+                launch.waitsFor(name.contains("/") ? name : name + " on the PATH " + searchPath);
+                argv = Program.resolve(launch.user, argv, launch.work, searchPath);
+            }
+            launch.executable = argv.getFirst();
+            launch.command = WorkerCommand.of(argv);
+            if (launch.image.map(Image::hasShell).orElse(true)) {
+                launch.command = launch.command.after(new StartMarker(launch.directory).set());
+            }
+            if (launch.isBatch() && launch.place() == 0) {
+                launch.command =
+                        launch.command
+                                .after(BatchScript.TASK)
+                                .wrapped(launch.scriptContainer.hold());
+            }
+        }
+    }
+
+    record Ranks() implements LaunchStep {
+        @Override
+        public String name() {
+            return "its ranks";
+        }
+
+        @Override
+        public void setUp(Launch launch) {
+            if (launch.ranks.isEmpty()) {
+                return;
+            }
+            JobSpec job = launch.job();
+            ExitCodes codes = job.retries().exitCodes();
+            var manner =
+                    new RankStarter.Manner(
+                            launch.directory.temporary().resolve(".ranks"),
+                            launch.directory.stopFile(),
+                            job.failures().killsOnBadExit() ? job.stop().graceMillis() : -1,
+                            Stream.concat(codes.requeue().stream(), codes.hold().stream()).toList(),
+                            RankStarter.Lines.DIRECT);
+            launch.command = launch.command.after(RankStarter.fragment(manner, launch.ranks));
+        }
+    }
+
+    record Output(String node) implements LaunchStep {
+        @Override
+        public String name() {
+            return "its output file";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException {
+            launch.command =
+                    OutputFile.copier(launch.order, node, launch.directory.log())
+                            .map(launch.command::after)
+                            .orElse(launch.command);
+            List<Path> files =
+                    OutputFile.files(launch.order, node).stream()
+                            .map(launch.work::resolve)
+                            .toList();
+            if (files.isEmpty() || launch.image.isPresent()) {
+                return;
+            }
+            for (Path file : files) {
+                launch.probe(file);
+            }
+            MemoryKillNote.copyTo(launch.directory, files.getLast());
+        }
+    }
+
+    /// The controller's record says what to go on from, not what happens to lie here. Where nodes
+    /// keep checkpoints, its newest may have been lost with its node.
+    private static String resumeFrom(Launch launch, Directories directories) throws IOException {
+        Order.StartWorker order = launch.order;
+        Optional<Restored> restored = launch.restored;
+        WorkerDirectory directory = launch.directory;
+        Order.Recovery newest = order.recovery();
+        String step = newest.step() < 0 ? "" : " of step " + newest.step();
+        if (restored.isPresent()) {
+            if (restored.get().step() < newest.step() && !order.joinsSurvivors()) {
+                directory.explain(
+                        "its checkpoint%s was lost with node %s; it goes on from step %d"
+                                .formatted(step, newest.node(), restored.get().step()));
+            }
+            return restored.get().path().toString();
+        }
+        if (newest.path().isEmpty() || directory.files().exists(Path.of(newest.path()))) {
+            return newest.path();
+        }
+
+        String why =
+                order.spec().checkpoint().path().isEmpty()
+                        ? "its checkpoint%s was lost with node %s before another had a copy; it starts anew"
+                                .formatted(step, newest.node())
+                        : "its checkpoint%s is %s on node %s, which this node does not see; it starts anew. Save where all nodes can read"
+                                .formatted(step, newest.path(), newest.node());
+        directory.explain(
+                directories
+                        .deletions()
+                        .explainCheckpoints(order.jobId())
+                        .map(deleted -> deleted + "; it starts anew")
+                        .orElse(why));
+        return "";
+    }
+}
