@@ -47,14 +47,30 @@ def list_folder(folder: Path) -> list[Path]:
     return paths
 
 
-def send(tunnel: Tunnel, paths: list[Path]) -> str:
+def send(tunnel: Tunnel, paths: list[Path], hashes: bytearray) -> str:
+    """Leaves the hashes of all chunks in `hashes`."""
+    hashes.clear()
     chunks = _chunks(paths)
     while batch := list(islice(chunks, _BATCH)):
-        tunnel.send(START, b"".join(hashlib.sha256(chunk).digest() for chunk in batch))
+        offered = b"".join(hashlib.sha256(chunk).digest() for chunk in batch)
+        hashes += offered
+        tunnel.send(START, offered)
         for index, wanted in enumerate(tunnel.expect(READY)):
             if wanted:
                 tunnel.send(DATA, batch[index])
     tunnel.send(END)
+    return "sha256:" + tunnel.expect(EXIT).decode()
+
+
+def offer(tunnel: Tunnel, hashes: bytes) -> str:
+    """Repeats an upload by its hashes alone. Returns "" when the controller lacks a chunk."""
+    size = _BATCH * hashlib.sha256().digest_size
+    starts = range(0, len(hashes), size)
+    for start in starts:
+        tunnel.send(START, hashes[start : start + size])
+    tunnel.send(END)
+    if any(any(tunnel.expect(READY)) for _ in starts):
+        return ""
     return "sha256:" + tunnel.expect(EXIT).decode()
 
 
@@ -85,7 +101,7 @@ def _chunks(paths: list[Path]) -> Iterator[bytes]:
 def _entry(path: Path, name: str, found: os.stat_result) -> Iterator[bytes]:
     kind = {stat.S_IFDIR: _FOLDER, stat.S_IFREG: _FILE, stat.S_IFLNK: _LINK}.get(stat.S_IFMT(found.st_mode))
     if not kind:
-        warnings.warn(f"upload: left out {path}, which is a pipe, socket or device", stacklevel=1)
+        warn_of_special(path)
         return
     mode = 0o755 if _platform.WINDOWS else found.st_mode & 0o777  # Windows has no executable bit.
     # Nothing is yielded before the entry is open, because it may be gone by now.
@@ -101,6 +117,10 @@ def _entry(path: Path, name: str, found: os.stat_result) -> Iterator[bytes]:
                 yield piece
         if left:
             raise StokerError(f"upload: {path} became shorter while it was read; try again")
+
+
+def warn_of_special(path: Path) -> None:
+    warnings.warn(f"upload: left out {path}, which is a pipe, socket or device", stacklevel=1)
 
 
 def _java_text(text: str) -> bytes:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from . import _archive, _git, _platform
+from . import _git, _platform, _upload
 from ._discovery import find_servers
 from ._job import Job
 from ._transport import Transport, with_query
@@ -74,9 +74,8 @@ class Client:
 
     def upload(self, folder: str | os.PathLike[str], *, user: str | None = None) -> str:
         """Sends a folder without what Git ignores, and returns an id that many jobs can name as their `upload`."""
-        paths = _archive.list_folder(Path(folder).resolve())
         target = with_query("/api/v1/uploads", {"user": user or _login_name()})
-        return self._transport.tunnel(target, lambda tunnel: _archive.send(tunnel, paths))
+        return _upload.upload(Path(folder).resolve(), lambda use: self._transport.tunnel(target, use))
 
     def request(self, method: str, path: str, /, body: object = None, **query: object) -> Any:
         """Calls any route of the HTTP API. Returns parsed JSON, or the bytes of any other reply."""

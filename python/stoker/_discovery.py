@@ -42,12 +42,12 @@ class Server:
 
 class _Settings:
     def __init__(self) -> None:
-        self.folder = _directory("XDG_CONFIG_HOME", ".config")
+        self.folder = user_directory("XDG_CONFIG_HOME", ".config")
         paths = [path for path in (Path("stoker.yaml"), self.folder / "config.yaml") if os.path.isfile(path)]
         if named := os.environ.get("STOKER_CONFIG"):
             paths.insert(0, Path(named))
         self._files = [ConfigFile(path) for path in paths]
-        self.data = Path(self.get("dataDir") or _directory("XDG_DATA_HOME", ".local/share")).absolute()
+        self.data = Path(self.get("dataDir") or user_directory("XDG_DATA_HOME", ".local/share")).absolute()
 
     def get(self, key: str) -> str:
         variable = os.environ.get("STOKER_" + re.sub("([A-Z])", r"_\1", key).upper())
@@ -123,7 +123,7 @@ def _with_token(url: str, settings: _Settings, ca: Path | None) -> Server:
         return Server(url, _token(Path(named)), ca)
     local = _is_loopback(urlsplit(url).hostname or "")
     verified = url.startswith("https:") and ca == settings.data / "ca/ca.pem"
-    note = _directory("XDG_STATE_HOME", ".local/state") / "controllers" / str(urlsplit(url).port)
+    note = user_directory("XDG_STATE_HOME", ".local/state") / "controllers" / str(urlsplit(url).port)
     noted = [Path(read_text(note).strip())] if local and _is_readable(note) else []
     if (local or verified) and (file := next(filter(_is_readable, [*noted, settings.data / "token"]), None)):
         own = Server(url, _token(file), ca, None if verified else file.stat().st_uid)
@@ -141,7 +141,7 @@ def _sign_in(settings: _Settings, allowed: list[str] | None) -> list[Server]:
     known = _controllers(Path(path + ".controllers"))
     kept = None
     if len(known) > 1 and all(url.startswith("https:") for url in known):
-        kept = _directory("XDG_STATE_HOME", ".local/state") / "sign-in" / re.sub(r"\W+", "-", known[0])
+        kept = user_directory("XDG_STATE_HOME", ".local/state") / "sign-in" / re.sub(r"\W+", "-", known[0])
     try:
         with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as reply:
             connection.settimeout(15)
@@ -193,7 +193,7 @@ def _token(path: Path) -> str:
     raise StokerError(f"{path}: expected a token, found none")
 
 
-def _directory(variable: str, below_home: str) -> Path:
+def user_directory(variable: str, below_home: str) -> Path:
     return Path(os.environ.get(variable) or os.path.expanduser("~/" + below_home), "stoker")
 
 

@@ -1,6 +1,7 @@
 """The package against a real controller and agent under TLS. STOKER names the launcher."""
 
 import os
+import random
 import re
 import socket
 import ssl
@@ -20,6 +21,7 @@ from typing import Any
 from unittest.mock import patch
 
 import stoker
+from stoker import _archive, _upload
 
 LAUNCHER = os.environ["STOKER"]
 PAGE = (Path(__file__).resolve().parents[2] / "docs/jobs/python.md").read_text()
@@ -129,6 +131,45 @@ class ClusterTest(unittest.TestCase):
             subprocess.run(["diff", "-r", "--no-dereference", "in", copy], check=True)
             self.assertTrue(os.access(copy / "run", os.X_OK))
         self.assertRaisesRegex(stoker.StokerError, "there is no", job.download, "missing")
+
+    def test_an_upload_has_the_id_of_a_fresh_read_and_reads_only_after_an_edit(self) -> None:
+        Path("in").mkdir()
+        Path("in/weights").write_bytes(bytes(20 << 20))
+        chance = random.Random(1)
+
+        def rewrite(file: Path) -> None:
+            file.write_text(f"{chance.random():.9f}")
+            os.utime(file, (0, 0))
+
+        def link(file: Path) -> None:
+            Path("in/link").unlink(missing_ok=True)
+            Path("in/link").symlink_to(file.name)
+
+        edits = [rewrite, rewrite, link, Path.unlink, lambda file: file.replace("in/moved")]
+        edits += [lambda file: file.chmod(0o600 + chance.randrange(64))]
+        edits += [lambda file: Path("in/.gitignore").write_text(file.name)]
+        for step in range(30):
+            file = Path("in", chance.choice("ab"))
+            (chance.choice(edits) if file.exists() else rewrite)(file)
+            with patch.object(_upload, "_state", return_value=None):
+                fresh = self.client.upload("in")
+            self.assertEqual(self.client.upload("in"), fresh, step)
+            with patch.object(_archive, "_chunks", side_effect=AssertionError("read again")):
+                self.assertEqual(self.client.upload("in"), fresh, step)
+
+    def test_an_upload_is_read_when_its_cache_cannot_help(self) -> None:
+        Path("in").mkdir()
+        Path("in/weights").write_bytes(os.urandom(20 << 20))
+        sent = self.client.upload("in")
+        cache = _upload._cache_file(Path("in").resolve())
+        with patch.object(_archive, "_chunks", wraps=_archive._chunks) as read:
+            self.assertEqual((self.client.upload("in", user="bob"), read.call_count), (sent, 1))
+            cache.write_bytes(cache.read_bytes()[:-32])
+            self.assertEqual((self.client.upload("in"), read.call_count), (sent, 2))
+            with patch.dict(os.environ, XDG_CACHE_HOME=str(cache)):
+                self.assertEqual((self.client.upload("in"), read.call_count), (sent, 3))
+            with patch.object(_upload, "_COARSE_NANOSECONDS", 1):
+                self.assertEqual((self.client.upload("in"), read.call_count), (sent, 4))
 
     def test_calls_outlive_a_killed_controller(self) -> None:
         script = "echo one; printf t; until [ -e go ]; do sleep 0.1; done; echo wo; printf three"

@@ -259,7 +259,7 @@ public final class SettingsLoader {
     }
 
     /// {@return the user's directory of this kind (XDG base directories)}
-    static Path directory(Session session, String variable, String belowHome) {
+    public static Path directory(Session session, String variable, String belowHome) {
         return variable(session, variable)
                 .map(session::path)
                 .orElse(session.home().resolve(belowHome))

@@ -158,10 +158,7 @@ public final class ArchiveWriter {
     private void entry(
             OpenFolder folder, Path name, BasicFileAttributes found, String path, int depth)
             throws IOException {
-        if (depth > MAX_DEPTH) {
-            throw new IOException(
-                    "'%s': expected at most %d nested folders".formatted(path, MAX_DEPTH));
-        }
+        checkDepth(path, depth);
         if (found.isDirectory()) {
             try (OpenFolder inner = inside(folder, name)) {
                 head(FOLDER, path, found);
@@ -180,6 +177,13 @@ public final class ArchiveWriter {
             }
         } else {
             skipped.accept(path);
+        }
+    }
+
+    static void checkDepth(String path, int depth) throws IOException {
+        if (depth > MAX_DEPTH) {
+            throw new IOException(
+                    "'%s': expected at most %d nested folders".formatted(path, MAX_DEPTH));
         }
     }
 

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores what a [ChunkSender] sends.
 final class ChunkReceiver {
-    private static final int HASH_BYTES = 32;
-
     /// Chunks that are checked and synced at once.
     private static final int WRITERS = 8;
 
@@ -56,7 +54,8 @@ final class ChunkReceiver {
     }
 
     private void batch(byte[] offer) throws IOException {
-        if (offer.length % HASH_BYTES != 0 || offer.length > ChunkSender.BATCH * HASH_BYTES) {
+        if (offer.length % ChunkSender.HASH_BYTES != 0
+                || offer.length > ChunkSender.BATCH * ChunkSender.HASH_BYTES) {
             throw new IOException(
                     "expected at most %d hashes, found %d bytes"
                             .formatted(ChunkSender.BATCH, offer.length));

@@ -3,9 +3,11 @@ package io.stoker.protocol.files;
 import io.stoker.model.edge.Frames;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -23,9 +25,11 @@ import java.util.stream.Collectors;
 /// The receiver may say `FAILED` instead.
 public final class ChunkSender {
     static final int BATCH = 16;
+    static final int HASH_BYTES = 32;
 
     private final Frames frames;
     private final List<Chunk> batch = new ArrayList<>();
+    private final StringBuilder allHashes = new StringBuilder();
     private Future<Long> sentBytes = CompletableFuture.completedFuture(0L);
 
     private record Chunk(String hash, FileRights.Call<byte[]> bytes) {}
@@ -35,6 +39,7 @@ public final class ChunkSender {
     }
 
     void add(String hash, FileRights.Call<byte[]> bytes) throws IOException {
+        allHashes.append(hash);
         batch.add(new Chunk(hash, bytes));
         if (batch.size() == BATCH) {
             flush();
@@ -73,6 +78,33 @@ public final class ChunkSender {
         sentBytes();
         frames.write(Frames.Type.END);
         return expect(frames, Frames.Type.EXIT).text();
+    }
+
+    /// {@return the hashes of all chunks so far}
+    byte[] hashes() {
+        return HexFormat.of().parseHex(allHashes);
+    }
+
+    /// Repeats an upload by its hashes alone. All batches go out before the first answer is read,
+    /// which saves their round trips.
+    ///
+    /// @return its id; empty when the receiver lacks a chunk, and the tunnel is useless then
+    static Optional<String> offer(Frames frames, ByteBuffer hashes) throws IOException {
+        int batches = 0;
+        for (ByteBuffer left = hashes.duplicate(); left.hasRemaining(); batches++) {
+            byte[] batch = new byte[Math.min(left.remaining(), BATCH * HASH_BYTES)];
+            left.get(batch);
+            frames.write(Frames.Type.START, batch, batch.length);
+        }
+        frames.write(Frames.Type.END);
+        for (; batches > 0; batches--) {
+            for (byte wanted : expect(frames, Frames.Type.READY).bytes()) {
+                if (wanted != 0) {
+                    return Optional.empty();
+                }
+            }
+        }
+        return Optional.of(expect(frames, Frames.Type.EXIT).text());
     }
 
     /// {@return the bytes of hashes and chunks that were sent} Waits for the batch under way.

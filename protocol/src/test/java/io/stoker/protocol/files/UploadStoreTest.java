@@ -51,7 +51,7 @@ class UploadStoreTest {
         return bytes;
     }
 
-    private static Frames connect(UploadStore store, String user) throws IOException {
+    static Frames connect(UploadStore store, String user) throws IOException {
         Pipe up = Pipe.open();
         Pipe down = Pipe.open();
         Thread.startVirtualThread(() -> {

@@ -1,17 +1,14 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.client.StokerClient;
-import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.NodePaths;
 import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveReader;
-import io.stoker.protocol.files.ArchiveWriter;
-import io.stoker.protocol.files.ChunkOutput;
-import io.stoker.protocol.files.ChunkSender;
-import io.stoker.protocol.files.FileRights;
+import io.stoker.protocol.files.FolderUpload;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.Json;
@@ -180,33 +177,24 @@ public final class LocalFiles {
         if (client.isEmpty()) {
             return "0".repeat(64);
         }
-        try (Frames frames = client.get().upload(user)) {
+        try {
             Path folder = session.path(name).toRealPath();
             var selection = new GitSelection(folder);
-            ChunkSender sender = new ChunkSender(frames);
-            ChunkOutput chunks = new ChunkOutput(sender);
-            new ArchiveWriter(
-                            chunks,
-                            FileRights.OWN,
-                            selection,
-                            path -> session.say(CpVerb.skipped(path)))
-                    .write(folder, "");
-            String id = chunks.finish();
+            var upload =
+                    new FolderUpload(
+                            () -> client.get().upload(user),
+                            SettingsLoader.directory(session, "XDG_CACHE_HOME", ".cache")
+                                    .resolve("uploads"),
+                            path -> session.say(CpVerb.skipped(path)));
+            FolderUpload.Result result = upload.send(folder, selection);
             selection
                     .leftOut()
                     .ifPresent(note -> session.say("upload %s: %s".formatted(name, note)));
-            report.accept(
-                    session.errInk()
-                            .dim(
-                                    "upload %s: sent %s of %s"
-                                            .formatted(
-                                                    name,
-                                                    CpVerb.size(
-                                                            Math.min(
-                                                                    sender.sentBytes(),
-                                                                    chunks.bytes())),
-                                                    CpVerb.size(chunks.bytes()))));
-            return id;
+            String sent = CpVerb.size(Math.min(result.sentBytes(), result.bytes()));
+            String line =
+                    "upload %s: sent %s of %s".formatted(name, sent, CpVerb.size(result.bytes()));
+            report.accept(session.errInk().dim(result.read() ? line : line + " (unchanged)"));
+            return result.id();
         } catch (IOException failed) {
             throw new CliFailure(
                     ExitCode.FAILURE,
