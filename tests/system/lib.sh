@@ -46,6 +46,22 @@ conda_environment() {
   ) 7>"$STOKER_CACHE/conda.lock" || unavailable "micromamba did not install $wanted"
 }
 
+# Unpacks Debian's Slurm into $SLURM_FILES. It is not installed, so that no other test finds its commands.
+unpack_slurm() {
+  local next
+  export SLURM_FILES=$STOKER_CACHE/slurm
+  [[ ! -d $SLURM_FILES ]] || return 0
+  [[ ${STOKER_INSTALL:-yes} = yes ]] || unavailable "--no-install, and $SLURM_FILES lacks Slurm"
+  mkdir -p "$STOKER_CACHE" && next=$(mktemp -d "$SLURM_FILES.XXXXXX") || exit
+  (
+    cd "$next" && chmod 755 . &&
+      apt-get download -qq slurmd slurmctld slurmdbd slurm-client slurm-wlm-basic-plugins slurm-wlm-mysql-plugin 2>/dev/null &&
+      for package in *.deb; do dpkg -x "$package" . || exit; done &&
+      for daemon in slurmctld slurmd slurmstepd; do ln -s "$daemon-wlm" "usr/sbin/$daemon"; done
+  ) || { rm -rf "$next"; unavailable "apt-get did not download Slurm"; }
+  mv -T "$next" "$SLURM_FILES" || rm -rf "$next"
+}
+
 # Builds, and starts the suite again on a test host where there is one. That has no network, so installing comes
 # first: isolate "$@"
 isolate() {

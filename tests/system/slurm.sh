@@ -23,19 +23,7 @@ set -uo pipefail
 require_test_host
 require munged /usr/sbin/mariadbd apt-get
 
-# Slurm is unpacked and not installed, so that no other test finds its commands.
-export SLURM_FILES=$STOKER_CACHE/slurm
-if [[ ! -d $SLURM_FILES ]]; then
-  [[ ${STOKER_INSTALL:-yes} = yes ]] || unavailable "--no-install, and $SLURM_FILES lacks Slurm"
-  mkdir -p "$STOKER_CACHE" && next=$(mktemp -d "$SLURM_FILES.XXXXXX") || exit
-  (
-    cd "$next" && chmod 755 . &&
-      apt-get download -qq slurmd slurmctld slurmdbd slurm-client slurm-wlm-basic-plugins slurm-wlm-mysql-plugin 2>/dev/null &&
-      for package in *.deb; do dpkg -x "$package" . || exit; done &&
-      for daemon in slurmctld slurmd slurmstepd; do ln -s "$daemon-wlm" "usr/sbin/$daemon"; done
-  ) || { rm -rf "$next"; unavailable "apt-get did not download Slurm"; }
-  mv -T "$next" "$SLURM_FILES" || rm -rf "$next"
-fi
+unpack_slurm
 if [[ ${1:-} = sites ]]; then
   [[ $2 != stoker ]] || .ci/build || exit
   status=0
