@@ -86,6 +86,8 @@ class Measurement:
         while (left := self.system.tasks_left()) and time.monotonic() < begun + self.sizes.array_seconds:
             time.sleep(0.2)
         seconds = time.monotonic() - begun
+        if left >= self.sizes.tasks:
+            raise TimeoutError(f"no task has ended after {seconds:.0f} s")
         if left:
             self.extrapolated.append("array")
             self.system.cancel()
