@@ -103,6 +103,10 @@ public record ShmFolder(Path worker) {
             requireOwn(top);
             Files.deleteIfExists(link);
             Files.delete(top.resolve(USERS));
+            if (top.resolve(FILES).toFile().delete()) {
+                Files.delete(top); // Most jobs leave nothing.
+                return;
+            }
             // Deleting can take long, and the attempt's next worker needs the name.
             Trees.deleteIfPossible(Files.move(top, NODE.resolve(ENDED + link.getFileName())));
         } catch (IOException inUseOrGone) {

@@ -14,6 +14,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -44,11 +46,20 @@ public record EndedFolders(Directories directories, OutputSpace space) {
 
     /// Remembers what pruning needs of a job, for when the controller has forgotten it.
     public static void note(Directories directories, long jobId, JobSpec job) throws IOException {
-        Files.writeString(directories.checkpoints().resolve(USER + jobId), job.user());
+        renew(directories.checkpoints().resolve(USER + jobId), job.user());
         if (job.results().keepMillis() > 0) {
-            Files.writeString(
+            renew(
                     directories.checkpoints().resolve(KEEP + jobId),
                     Long.toString(job.results().keepMillis()));
+        }
+    }
+
+    /// Each task renews its array's notes, and ext4 flushes a file that is written anew.
+    private static void renew(Path note, String text) throws IOException {
+        if (Files.isRegularFile(note) && SmallFile.regularText(note, 4_096).equals(text)) {
+            Files.setLastModifiedTime(note, FileTime.from(Instant.now()));
+        } else {
+            Files.writeString(note, text);
         }
     }
 
