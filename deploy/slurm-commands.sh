@@ -113,12 +113,16 @@ slurm_script() {
     return 1
 }
 
+# The controller holds each request until the job ends. An older or a busy one answers at once, and is polled.
 slurm_wait() {
-    local tenths=2
+    local tenths=2 began
+    # The controller may ask for another wait although the job has ended.
+    [[ ${fields[-1]} != submitted=* ]] || sleep 0.2
     fields+=("submitted=$1")
     properties+=("-Dstoker.slurm.submitted=$1")
-    while sleep "$((tenths / 10)).$((tenths % 10))" && slurm_request "jobs/$1?fields=status.state"; do
+    while began=$SECONDS && slurm_request "jobs/$1?fields=status.state" -H "Stoker-Wait-Millis: 25000"; do
         [[ $reply =~ PENDING|SCHEDULED|RUNNING ]] || return 0
+        ((SECONDS - began > 5)) || sleep "$((tenths / 10)).$((tenths % 10))"
         ((tenths < 50)) && tenths=$((tenths + 1))
     done
     return 1

@@ -23,6 +23,11 @@ _FAILURE_LINES = 10
 _MAX_LINE_CHARS = 1 << 20
 
 
+def _pause(asked_at: float, max_seconds: float = math.inf) -> None:
+    """Spaces the requests to a controller that answers at once, because it is older or too many requests wait."""
+    time.sleep(max(0, min(max_seconds, asked_at + _POLL_SECONDS - time.monotonic())))
+
+
 class Job:
     """A handle from `Client`. Each call asks the cluster."""
 
@@ -80,8 +85,11 @@ class Job:
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
         path = with_query(self._path, {"fields": "status.state,status.message"})
         while True:
+            asked_at = time.monotonic()
             try:
-                status = self._transport.request("GET", path, deadline=deadline)["status"]
+                # Half of the time, so that the reply arrives before the deadline.
+                wait = (deadline - asked_at) / 2
+                status = self._transport.request("GET", path, deadline=deadline, wait=wait)["status"]
             except Unavailable as failed:
                 if time.monotonic() < deadline:
                     raise
@@ -93,7 +101,7 @@ class Job:
                 return state
             if (left := deadline - time.monotonic()) <= 0:
                 raise TimeoutError(f"job {self.id} is still {state} after {timeout} s")
-            time.sleep(min(_POLL_SECONDS, left))
+            _pause(asked_at, left)
 
     def _last_lines(self) -> list[str]:
         """Returns the end of the log, or nothing if it cannot be read at once."""
@@ -138,7 +146,9 @@ class Job:
         while True:
             # Asked before the read, so that the last read has the last line.
             running = follow and self._runs(attempt)
-            page = self._transport.request("GET", with_query(self._path + "/lines", query))
+            asked_at = time.monotonic()
+            path = with_query(self._path + "/lines", query)
+            page = self._transport.request("GET", path, wait=math.inf if running else 0)
             query["cursor"] = page["cursor"]
             for line in page["items"]:
                 text = unfinished.pop(line["rank"], "") + line["text"]
@@ -148,6 +158,8 @@ class Job:
                     yield text
             if page["more"]:
                 continue
+            if page.get("complete"):
+                break
             if not running:
                 # Nodes need a moment to reconnect to a restarted controller.
                 deadline = min(deadline, time.monotonic() + _RECONNECT_SECONDS)
@@ -155,7 +167,9 @@ class Job:
                 may_pass = any(one.get("code", "unavailable") == "unavailable" for one in page["missing"])
                 if time.monotonic() > deadline or not may_pass:
                     break
-            time.sleep(_POLL_SECONDS)
+            # Without `complete`, the server is older and has not waited.
+            if not page["items"] or "complete" not in page:
+                _pause(asked_at)
         yield from unfinished.values()
         for one in page["missing"]:
             warnings.warn(f"log of job {self.id}, rank {one['rank']}: {one['message']}", stacklevel=3)

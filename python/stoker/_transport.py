@@ -30,6 +30,7 @@ MAX_FRAME_BYTES = 1 << 20
 PING, DATA, END, START, READY, EXIT, FAILED = 0, 1, 3, 4, 5, 7, 8  # See io.stoker.model.edge.Frames.
 _MAX_REPLY_BYTES = 256 << 20
 _READ_SECONDS = 30
+_WAIT_SECONDS = 20
 _FIRST_CONTACT_SECONDS = 10
 _STRICT = {"Prefer": "handling=strict"}  # A controller then refuses an unknown query parameter before it acts.
 _NOT_DONE = ("no_leader", "not_leader", "not_ready", "too_many_requests", "overloaded")
@@ -74,8 +75,13 @@ class Transport:
         self._retry_for = retry_for
         self._connected = False
 
-    def request(self, method: str, path: str, body: object = None, deadline: float = math.inf, key: str = "") -> Any:
+    def request(
+        self, method: str, path: str, body: object = None, deadline: float = math.inf, key: str = "", wait: float = 0
+    ) -> Any:
+        """With `wait`, the controller holds a read for up to so many seconds, until its job ends or has new lines."""
         headers = {"Accept": "application/json"}
+        if wait > 0:
+            headers["Stoker-Wait-Millis"] = str(int(1000 * min(wait, _WAIT_SECONDS)))
         if method == "GET":
             headers["Stoker-Consistent"] = "true"
         if method == "POST":

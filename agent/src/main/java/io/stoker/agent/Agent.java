@@ -215,6 +215,7 @@ public final class Agent implements AutoCloseable {
                         link,
                         new LogPieces(directories.workers(), known::contains),
                         new LogLineReads(directories.workers(), known::contains),
+                        logs,
                         slurm,
                         tunnels,
                         pulls,

@@ -26,6 +26,10 @@ record Endpoint(ServerClient server, String path) {
         return Reply.of(server.call("GET", path, JSON, ""), type);
     }
 
+    <T> Reply<T> await(Class<T> type, String goal, long millis) {
+        return Reply.of(server.await(path, goal, millis), type);
+    }
+
     /// {@return one page of a list}
     <T> Items<T> page(Class<T> type) {
         return Items.of(server.get(path), type);

@@ -3,6 +3,7 @@ package io.stoker.client;
 import io.stoker.api.CancelRequest;
 import io.stoker.api.ReasonRequest;
 import io.stoker.api.RequeueRequest;
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.array.TaskSummary;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.explain.Why;
@@ -20,6 +21,7 @@ import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.service.InferenceService;
+import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.edge.Frames;
 import java.util.List;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Jobs, each named by its id, or by a name such as `12_7` for a task of an array.
 public final class Jobs extends Resources<Job> {
+    private static final long MONITOR_MILLIS = 500;
+
     Jobs(Endpoint collection) {
         super(collection, Job.class);
     }
@@ -118,16 +122,41 @@ public final class Jobs extends Resources<Job> {
 
     /// Waits for a job's end.
     ///
-    /// @param progress gets the job after each request, at most twice a second
+    /// @param progress gets the job twice a second, and at its end
     public Job monitor(String id, Consumer<Job> progress) throws InterruptedException {
+        Job job = get(id).value();
         while (true) {
-            Job job = get(id).value();
             progress.accept(job);
             if (!List.of("PENDING", "SCHEDULED", "RUNNING").contains(job.status().state())) {
                 return job;
             }
-            Thread.sleep(500);
+            job = next(id);
         }
+    }
+
+    /// {@return the job after half a second, or as soon as it ends}
+    private Job next(String id) throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        Job job;
+        try {
+            job = await(id, WaitHeaders.END, MONITOR_MILLIS).value();
+        } catch (ClientException failed) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            throw failed;
+        }
+        if (job.status().finishedAt() == null) {
+            Thread.sleep(
+                    Math.max(0, MONITOR_MILLIS - (System.nanoTime() - beganNanos) / 1_000_000));
+        }
+        return job;
+    }
+
+    /// {@return the job once it has reached a goal of [WaitHeaders#FOR], or has ended} It returns
+    /// earlier after at most `millis`, and at once from a controller that cannot wait.
+    public Reply<Job> await(String id, String goal, long millis) {
+        return collection().at(id).await(Job.class, goal, millis);
     }
 
     public Items<ClusterEvent> events(String id, Query query) {
@@ -137,6 +166,15 @@ public final class Jobs extends Resources<Job> {
     /// {@return one page of the job's log; its `cursor` leads to the next}
     public Reply<LogLines> lines(String id, Query query) {
         return collection().at(id).at("lines").with(query).get(LogLines.class);
+    }
+
+    /// {@return the same page once it has lines or is complete} It returns earlier as [#await] does.
+    public Reply<LogLines> awaitLines(String id, Query query, long millis) {
+        return collection()
+                .at(id)
+                .at("lines")
+                .with(query)
+                .await(LogLines.class, WaitHeaders.END, millis);
     }
 
     /// {@return where a worker's outputs lie}

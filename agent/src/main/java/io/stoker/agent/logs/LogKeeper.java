@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,15 @@ public final class LogKeeper implements AutoCloseable {
         logs.put(key, new Kept(LogFile.of(workers, key), limit));
     }
 
+    /// Runs an action once, when a log's size changes. One action stands for all that watch a log.
+    ///
+    /// @return false when the worker does not run here
+    public boolean watch(WorkerKey key, Runnable grown) {
+        Optional<Kept> log = Optional.ofNullable(logs.get(key));
+        log.ifPresent(one -> one.watch(grown));
+        return log.isPresent();
+    }
+
     /// The worker is gone: looks at its log for the last time.
     public void end(WorkerKey key) {
         Optional.ofNullable(logs.remove(key)).ifPresent(Kept::look);
@@ -71,16 +81,29 @@ public final class LogKeeper implements AutoCloseable {
         private long notedAt;
         private long everyMillis;
         private Gap gap = Gap.NONE;
+        private @Nullable Runnable watcher;
+        private long watchedSize;
 
         Kept(LogFile log, LogLimit limit) {
             this.log = log;
             this.limit = limit;
         }
 
+        synchronized void watch(Runnable grown) {
+            if (watcher == null) {
+                watcher = grown;
+                watchedSize = log.text().toFile().length();
+            }
+        }
+
         synchronized void look() {
             try {
                 BasicFileAttributes now =
                         Files.readAttributes(log.text(), BasicFileAttributes.class);
+                if (watcher != null && now.size() != watchedSize) {
+                    watcher.run();
+                    watcher = null;
+                }
                 if (noted < 0) {
                     begin();
                 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 @Doc(
         "Log lines of several ranks in the order of time. Ask again with `cursor` "
-                + "while `more` is true, and from time to time after that to follow. `Accept: "
+                + "while `more` is true, and with `Stoker-Wait-Millis` to follow. `Accept: "
                 + "text/plain` gives text.")
 public record LogLines(
         String apiVersion,
@@ -20,7 +20,25 @@ public record LogLines(
         @Doc("ranks whose lines may be incomplete, and why") List<MissingRank> missing,
         int ranks,
         String cursor,
-        boolean more) {
+        boolean more,
+        @Doc("with `Stoker-Wait-Millis`: whether this page ends the attempt's log for good")
+                @Omitted
+                @Nullable Boolean complete,
+        @Doc("the job's, once the log is complete") @Omitted @Nullable JobStatus status) {
+
+    /// The constructor of release 0.4.0.
+    public LogLines(
+            String apiVersion,
+            String kind,
+            long job,
+            @Nullable Integer attempt,
+            List<Line> items,
+            List<MissingRank> missing,
+            int ranks,
+            String cursor,
+            boolean more) {
+        this(apiVersion, kind, job, attempt, items, missing, ranks, cursor, more, null, null);
+    }
 
     public record Line(
             int rank,

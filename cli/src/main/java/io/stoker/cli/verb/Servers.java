@@ -99,7 +99,7 @@ public final class Servers {
         }
         boolean secure = servers.keySet().stream().anyMatch(one -> one.getScheme().equals("https"));
         Transport transport =
-                new HttpWire(
+                HttpWire.keepingAlive(
                         secure
                                 ? AuthorityFiles.sockets(target.settings(), session)
                                 : Optional.empty());

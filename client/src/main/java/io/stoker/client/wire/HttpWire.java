@@ -3,50 +3,132 @@ package io.stoker.client.wire;
 import io.stoker.model.edge.BulkInputStream;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
-/// One HTTP/1.1 request over a connection of its own. Leaner than a general client, because a verb
-/// makes one or two requests and should not load and start more than they need.
+/// One HTTP/1.1 request at a time over a connection. Leaner than a general client, because a verb
+/// makes few requests and should not load and start more than they need.
 public final class HttpWire implements Transport {
     private static final int CONNECT_MILLIS = 3_000;
     private static final int MAX_LINE_BYTES = 64 * 1024;
 
+    /// A firewall may drop a connection that was idle for longer, and tell nobody.
+    private static final long MAX_IDLE_NANOS = 5_000_000_000L;
+
     private final Optional<SSLSocketFactory> sockets;
+    private final boolean keepsAlive;
+    private final AtomicReference<@Nullable Idle> idle = new AtomicReference<>();
+
+    private record Idle(URI server, Socket socket, long sinceNanos) {}
 
     /// @param sockets make connections to an `https` server; Java's own when absent
     public HttpWire(Optional<SSLSocketFactory> sockets) {
+        this(sockets, false);
+    }
+
+    private HttpWire(Optional<SSLSocketFactory> sockets, boolean keepsAlive) {
         this.sockets = sockets;
+        this.keepsAlive = keepsAlive;
+    }
+
+    /// {@return a transport that keeps its last connection open for the next read of the API} It
+    /// suits a command, whose exit closes that connection.
+    public static HttpWire keepingAlive(Optional<SSLSocketFactory> sockets) {
+        return new HttpWire(sockets, true);
     }
 
     @Override
     public Answer send(URI server, Request request) throws IOException {
+        // Only a read can be repeated when the server turns out to have closed the connection.
+        if (keeps(request)
+                && request.method().equals("GET")
+                && idle.getAndSet(null) instanceof Idle last) {
+            try {
+                if (last.server().equals(server)
+                        && System.nanoTime() - last.sinceNanos() < MAX_IDLE_NANOS) {
+                    return exchange(last.socket(), server, request);
+                }
+                last.socket().close();
+            } catch (SocketTimeoutException silent) {
+                throw silent;
+            } catch (IOException closed) {
+                // A new connection follows.
+            }
+        }
         Socket socket;
         try {
             socket = connect(server, sockets, request.headerMillis());
         } catch (IOException away) {
             throw new NotSent(away);
         }
+        return exchange(socket, server, request);
+    }
+
+    private boolean keeps(Request request) {
+        return keepsAlive
+                && request.pathAndQuery().startsWith("/api/")
+                && !request.headers().containsKey("Upgrade");
+    }
+
+    private Answer exchange(Socket socket, URI server, Request request) throws IOException {
         try {
+            socket.setSoTimeout(request.headerMillis());
             socket.getOutputStream().write(bytes(server, request));
             socket.getOutputStream().flush();
             Answer answer =
                     answer(new BufferedInputStream(socket.getInputStream(), 64 * 1024), socket);
             socket.setSoTimeout(request.bodyMillis());
+            if (keeps(request)
+                    && !answer.header("connection").equalsIgnoreCase("close")
+                    && answer.body() instanceof Counted body) {
+                return new Answer(
+                        answer.status(), answer.headers(), body, new Release(server, socket, body));
+            }
             return answer;
         } catch (IOException | RuntimeException broken) {
             socket.close();
             throw broken;
+        }
+    }
+
+    /// Keeps the connection of an answer that was read to its end.
+    private final class Release implements Closeable {
+        private final URI server;
+        private final Socket socket;
+        private final Counted body;
+        private boolean released;
+
+        Release(URI server, Socket socket, Counted body) {
+            this.server = server;
+            this.socket = socket;
+            this.body = body;
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (body.left > 0) {
+                socket.close();
+            } else if (!released) {
+                released = true;
+                if (idle.getAndSet(new Idle(server, socket, System.nanoTime()))
+                        instanceof Idle older) {
+                    older.socket().close();
+                }
+            }
         }
     }
 
@@ -83,7 +165,7 @@ public final class HttpWire implements Transport {
         }
     }
 
-    private static byte[] bytes(URI server, Request request) throws IOException {
+    private byte[] bytes(URI server, Request request) throws IOException {
         StringBuilder head = new StringBuilder(256);
         head.append(request.method())
                 .append(' ')
@@ -93,7 +175,7 @@ public final class HttpWire implements Transport {
         head.append(
                         request.headers().containsKey("Upgrade")
                                 ? "Connection: Upgrade"
-                                : "Connection: close")
+                                : keeps(request) ? "Connection: keep-alive" : "Connection: close")
                 .append("\r\nUser-Agent: stoker-cli\r\n");
         request.headers()
                 .forEach((name, value) ->

@@ -1,5 +1,6 @@
 package io.stoker.client.wire;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -37,6 +39,11 @@ public final class ServerClient {
     /// Longest silence where another controller may answer. It is longer than a controller waits
     /// for a new leader.
     private static final int READ_MILLIS_OF_ONE = 8_000;
+
+    /// A waiting request is silent, so it must end well within the two timeouts above.
+    private static final int WAIT_MILLIS = 20_000;
+
+    private static final int WAIT_MILLIS_OF_ONE = 5_000;
 
     private static final String CONSISTENT = "Stoker-Consistent";
 
@@ -54,6 +61,7 @@ public final class ServerClient {
     private int lastAsked;
     private boolean warned;
     private boolean connected;
+    private OptionalLong waitedMillis = OptionalLong.empty();
 
     /// @param server such as `http://127.0.0.1:8000`
     /// @param token sent as bearer token, when there is one
@@ -224,7 +232,31 @@ public final class ServerClient {
 
     /// Makes one call with the idempotency key of the caller.
     public Reply call(String method, String path, String contentType, String body, String key) {
-        Map<String, String> headers = new LinkedHashMap<>();
+        return call(method, path, contentType, body, key, Map.of());
+    }
+
+    /// {@return what `path` shows after a wait of at most `millis`, as [WaitHeaders] describes it}
+    public Reply await(String path, String goal, long millis) {
+        long limit = servers.size() > 1 ? WAIT_MILLIS_OF_ONE : WAIT_MILLIS;
+        String wait = Long.toString(Math.clamp(millis, 0, limit));
+        return call(
+                "GET", path, "", "", "", Map.of(WaitHeaders.MILLIS, wait, WaitHeaders.FOR, goal));
+    }
+
+    /// {@return how long the controller held the last call; empty if it cannot wait}
+    public OptionalLong waitedMillis() {
+        return waitedMillis;
+    }
+
+    private Reply call(
+            String method,
+            String path,
+            String contentType,
+            String body,
+            String key,
+            Map<String, String> more) {
+        waitedMillis = OptionalLong.empty();
+        Map<String, String> headers = new LinkedHashMap<>(more);
         headers.put("Accept", "application/json");
         if (!body.isEmpty()) {
             headers.put("Content-Type", contentType);
@@ -241,6 +273,7 @@ public final class ServerClient {
                 String text = text(answer);
                 if (answer.status() < 400) {
                     connected = true;
+                    waitedMillis = waitedMillis(answer);
                     warnOfAge(answer, method.equals("GET") && !headers.containsKey(CONSISTENT));
                     boolean replayed = "true".equals(answer.header("idempotency-replayed"));
                     return new Reply(answer.status(), json(text), replayed);
@@ -263,6 +296,13 @@ public final class ServerClient {
                         : uncertain(broken);
             }
         }
+    }
+
+    private static OptionalLong waitedMillis(Transport.Answer answer) {
+        String millis = answer.header(WaitHeaders.WAITED);
+        return !millis.isEmpty() && millis.matches("\\d{1,18}")
+                ? OptionalLong.of(Long.parseLong(millis))
+                : OptionalLong.empty();
     }
 
     private static boolean repeatable(String method, String path) {

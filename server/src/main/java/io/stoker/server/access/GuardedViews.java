@@ -48,8 +48,10 @@ import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.UseCurve;
 import io.stoker.server.view.Views;
+import io.stoker.server.view.Views.GpuReading;
 import io.stoker.server.view.Views.Recorded;
 import io.stoker.server.view.WorkerUse;
+import io.stoker.server.wait.Waiters;
 import java.util.AbstractCollection;
 import java.util.Collection;
 import java.util.Collections;
@@ -352,6 +354,11 @@ final class GuardedViews implements Views {
     }
 
     // What follows tells nothing of anybody's jobs.
+
+    @Override
+    public Waiters waiters() {
+        return all.waiters();
+    }
 
     @Override
     public void awaitListeners() {

@@ -47,6 +47,7 @@ import io.stoker.server.trust.Peer;
 import io.stoker.server.trust.Refusals;
 import io.stoker.server.upload.Uploads;
 import io.stoker.server.view.CheckpointCopies;
+import io.stoker.server.wait.Waiters;
 import io.stoker.trust.EncryptionKeys;
 import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
@@ -389,7 +390,11 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     }
 
     void answered(LogLines lines) {
-        logs.answered(lines);
+        if (lines.getGrownJobId() != 0) {
+            shell.views().waiters().wake(Waiters.Change.OUTPUT, lines.getGrownJobId());
+        } else {
+            logs.answered(lines);
+        }
     }
 
     /// Answers what a batch script on this node asks, on a thread of its own: it may wait for the

@@ -92,6 +92,7 @@ final class LogQuestions implements NodeLogs {
                         .setTail(asked.tail())
                         .setMostBytes(asked.mostBytes())
                         .setWhole(asked.whole())
+                        .setWatch(asked.watch())
                         .build();
         ToAgent message = ToAgent.newBuilder().setReadLines(question).build();
         return ask(asked.nodeId(), session, lines, request, message);
@@ -120,7 +121,8 @@ final class LogQuestions implements NodeLogs {
                                         m.getReachedAt(),
                                         m.getMore(),
                                         m.getProblem(),
-                                        m.getDeleted())));
+                                        m.getDeleted(),
+                                        m.getWatched())));
     }
 
     private static WorkerLines.Line line(LogLines.Line m) {

@@ -3,6 +3,7 @@ package io.stoker.server.agents;
 import io.stoker.model.NodeState;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.server.view.Views;
+import io.stoker.server.wait.Waiters;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +47,7 @@ final class Reconnects {
     }
 
     void opened(int nodeId) {
+        views.waiters().wake(Waiters.Change.NODE, nodeId);
         if (awaited.remove(nodeId) instanceof CompletableFuture<Boolean> one) {
             one.complete(true);
         }

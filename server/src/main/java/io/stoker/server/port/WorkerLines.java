@@ -11,6 +11,7 @@ import java.util.List;
 /// @param more whether there is more to read at once
 /// @param problem why lines may be missing, empty when none are
 /// @param deleted when and why the node deleted the log; empty if it has not
+/// @param watched whether the node will say when the log grows
 public record WorkerLines(
         boolean known,
         List<Line> lines,
@@ -18,7 +19,19 @@ public record WorkerLines(
         long reachedAt,
         boolean more,
         String problem,
-        String deleted) {
+        String deleted,
+        boolean watched) {
+
+    public WorkerLines(
+            boolean known,
+            List<Line> lines,
+            long nextOffset,
+            long reachedAt,
+            boolean more,
+            String problem,
+            String deleted) {
+        this(known, lines, nextOffset, reachedAt, more, problem, deleted, false);
+    }
 
     public WorkerLines(
             boolean known,
@@ -57,6 +70,7 @@ public record WorkerLines(
     /// @param tail only so many from the end; 0 for all
     /// @param mostBytes most bytes wanted, at most 1 MiB
     /// @param whole whether a last line that has no end yet is left for later
+    /// @param watch whether the node is to say when the log grows
     public record Question(
             int nodeId,
             Worker worker,
@@ -65,7 +79,20 @@ public record WorkerLines(
             String pattern,
             int tail,
             int mostBytes,
-            boolean whole) {
+            boolean whole,
+            boolean watch) {
+
+        public Question(
+                int nodeId,
+                Worker worker,
+                long offset,
+                long sinceAt,
+                String pattern,
+                int tail,
+                int mostBytes,
+                boolean whole) {
+            this(nodeId, worker, offset, sinceAt, pattern, tail, mostBytes, whole, false);
+        }
 
         /// {@return whether every line is wanted from the first answered one on}
         public boolean everything() {

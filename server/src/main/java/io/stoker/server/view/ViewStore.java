@@ -38,6 +38,9 @@ import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
+import io.stoker.server.view.Views.GpuReading;
+import io.stoker.server.view.Views.Recorded;
+import io.stoker.server.wait.Waiters;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -61,6 +64,7 @@ public final class ViewStore implements Views {
     private final Map<Integer, List<WorkerTotal>> totals = new ConcurrentHashMap<>();
     private final WantedDrains drains = new WantedDrains();
     private final WorkerWaits waits = new WorkerWaits();
+    private final Waiters waiters = new Waiters();
     private final EstimateBoard estimates = new EstimateBoard();
     private final EventRing ring = new EventRing(10_000, HeapUse.limit(32 << 20));
     private final ProgressHistory progress = new ProgressHistory();
@@ -94,6 +98,7 @@ public final class ViewStore implements Views {
     public void reset(ClusterState state, StateImage image) {
         decisions.clear();
         shown = new StateImages(state, image);
+        waiters.wakeAll();
     }
 
     /// Takes one event. It is shown with the next [#flush], as is what it changed.
@@ -192,6 +197,7 @@ public final class ViewStore implements Views {
         waits.clear();
         telemetry.clear();
         lastCycle = Optional.empty();
+        waiters.wakeAll();
     }
 
     /// Ends one turn of the brain: shows the state, then its events, and tells the listeners.
@@ -212,9 +218,17 @@ public final class ViewStore implements Views {
         for (EventListener listener : listeners) {
             listener.onEvent(recorded);
         }
+        if (published.event() instanceof Event.JobEvent event) {
+            waiters.wake(Waiters.Change.JOB, event.jobId());
+        }
         if (published.event() instanceof Event.GangPlaced placed) {
             estimates.placed(placed.jobId(), published.at());
         }
+    }
+
+    @Override
+    public Waiters waiters() {
+        return waiters;
     }
 
     @Override

@@ -41,6 +41,7 @@ import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
+import io.stoker.server.wait.Waiters;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -76,6 +77,9 @@ public interface Views {
     default Optional<JobImage> anyJob(long id) {
         return job(id).or(() -> olderJobs().flatMap(history -> history.job(id)).map(this::shown));
     }
+
+    /// {@return the requests that wait for a change}
+    Waiters waiters();
 
     /// {@return the job as it may be shown to who asks, whose programs and environments stay his
     /// own}

@@ -1,9 +1,11 @@
 package io.stoker.cli.verb.attach;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Passes standard input on to a job's first worker, in the background.
@@ -82,13 +85,19 @@ public final class JobInput {
 
     /// {@return the job once it runs or has ended}
     public static Job awaitStart(Reconnect reconnect, String id, Consumer<Job> waiting) {
+        Jobs jobs = reconnect.client().jobs();
+        long firstAtNanos = System.nanoTime();
         for (long pauseMillis = 10; ; pauseMillis = Math.min(500, pauseMillis * 3 / 2)) {
-            Job job = reconnect.read(() -> reconnect.client().jobs().get(id)).value();
+            // Short at first, so that `waiting` can soon tell a person that the job is pending.
+            long millis = 1_000 + (System.nanoTime() - firstAtNanos) / 1_000_000;
+            Job job = reconnect.read(() -> jobs.await(id, WaitHeaders.START, millis)).value();
             if (!List.of("PENDING", "SCHEDULED").contains(job.status().state())) {
                 return job;
             }
             waiting.accept(job);
-            java.util.concurrent.locks.LockSupport.parkNanos(pauseMillis * 1_000_000);
+            if (reconnect.client().connection().waitedMillis().orElse(0) == 0) {
+                LockSupport.parkNanos(pauseMillis * 1_000_000);
+            }
         }
     }
 

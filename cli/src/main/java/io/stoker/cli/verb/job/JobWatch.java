@@ -1,6 +1,8 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
@@ -32,28 +34,38 @@ public final class JobWatch {
     Job awaitEnd(String id) throws IOException {
         Reconnect reconnect = new Reconnect(client, session);
         while (true) {
-            Job job = reconnect.read(() -> client.jobs().get(id)).value();
+            Job job =
+                    reconnect
+                            .read(() -> client.jobs().await(id, WaitHeaders.END, Long.MAX_VALUE))
+                            .value();
             if (ended(job)) {
                 return job;
             }
-            pause();
+            pauseUnlessHeld();
         }
     }
 
     /// {@return whether the job will never run again}
     public static boolean ended(Job job) {
-        return !LIVE.contains(job.status().state());
+        return ended(job.status());
+    }
+
+    static boolean ended(JobStatus status) {
+        return !LIVE.contains(status.state());
     }
 
     /// {@return the exit code for a job that has ended: its own, or the one for how it ended}
     int exitCode(Job job) {
-        String state = job.status().state();
+        return exitCode(job.metadata().id(), job.status());
+    }
+
+    int exitCode(long id, JobStatus status) {
+        String state = status.state();
         if (state.equals("COMPLETED")) {
             return ExitCode.OK;
         }
-        long id = job.metadata().id();
-        String cause = Cells.text(job.status().cause());
-        String message = Cells.text(job.status().message());
+        String cause = Cells.text(status.cause());
+        String message = Cells.text(status.message());
         session.say(
                 "job %s ended %s%s%s"
                         .formatted(
@@ -64,20 +76,33 @@ public final class JobWatch {
         if (state.equals("REJECTED")) {
             return ExitCode.UNSCHEDULABLE;
         }
-        int code = Objects.requireNonNullElse(job.status().exitCode(), 0);
+        int code = Objects.requireNonNullElse(status.exitCode(), 0);
         return state.equals("FAILED") && code > 0 && code < 256 ? code : ExitCode.ENDED_BADLY;
+    }
+
+    /// An older controller answers at once, and so does one at which too many requests wait.
+    void pauseUnlessHeld() throws IOException {
+        session.out().flush();
+        if (client.connection().waitedMillis().orElse(0) == 0) {
+            pause();
+        }
     }
 
     /// Pauses before the next look: briefly at first, longer as nothing happens.
     void pause() throws IOException {
         session.out().flush();
         try {
-            Thread.sleep(pauseMillis);
+            Thread.sleep(nextPauseMillis());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", stopped);
         }
-        pauseMillis = Math.min(MAX_PAUSE_MILLIS, pauseMillis * 3 / 2);
+    }
+
+    long nextPauseMillis() {
+        long millis = pauseMillis;
+        pauseMillis = Math.min(MAX_PAUSE_MILLIS, millis * 3 / 2);
+        return millis;
     }
 
     /// Something happened: look again soon.

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.JobStatus;
 import io.stoker.api.job.LogLines;
 import io.stoker.cli.core.Session;
 import io.stoker.client.Query;
@@ -13,6 +14,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -39,6 +41,7 @@ final class LinePages {
     private boolean open;
     private boolean known;
     private boolean more;
+    private Optional<JobStatus> end = Optional.empty();
     private String missing = "";
 
     /// @param attempt its number, 0 for the newest
@@ -66,12 +69,32 @@ final class LinePages {
     /// @param follow whether lines without an end wait for it
     /// @return whether there was anything, or there is more
     boolean next(boolean follow) {
+        return print(client.jobs().lines(jobId, place(follow)), follow);
+    }
+
+    /// Waits until there is something new or the log is complete, and prints it.
+    ///
+    /// @return whether there was anything, or there is more
+    boolean await() {
+        return print(client.jobs().awaitLines(jobId, place(true), Long.MAX_VALUE), true);
+    }
+
+    /// {@return the job's status at the log's end, once [#await] has printed the last line}
+    Optional<JobStatus> end() {
+        return end;
+    }
+
+    private Query place(boolean follow) {
         Query place =
                 cursor.isEmpty()
                         ? query.with("tail", choice.tailLines() == 0 ? null : choice.tailLines())
                         : query.with("cursor", cursor);
-        Reply<LogLines> reply = client.jobs().lines(jobId, follow ? place.flag("follow") : place);
+        return follow ? place.flag("follow") : place;
+    }
+
+    private boolean print(Reply<LogLines> reply, boolean follow) {
         LogLines page = reply.value();
+        end = Optional.ofNullable(page.status());
         boolean several = page.ranks() > 1;
         if (choice.form() == LineChoice.Form.JSON) {
             reply.json()
@@ -92,7 +115,8 @@ final class LinePages {
                                     one.rank(),
                                     one.node(),
                                     missing);
-            if (!page.items().isEmpty() || several || isLabelled() && !follow) {
+            boolean lost = end.isPresent() && "unavailable".equals(one.code());
+            if (!page.items().isEmpty() || several || isLabelled() && !follow || lost) {
                 say(note);
             }
         }

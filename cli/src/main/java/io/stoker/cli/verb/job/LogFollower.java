@@ -1,6 +1,8 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Reconnect;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Prints a job's log as it grows, attempt after attempt, until the job has ended.
@@ -35,10 +38,14 @@ final class LogFollower {
         this.watch = new JobWatch(client, session);
     }
 
-    /// A log that cannot be read for a moment must not hide how its job ends.
     private boolean next(LinePages pages, boolean follow) {
+        return read(() -> pages.next(follow));
+    }
+
+    /// A log that cannot be read for a moment must not hide how its job ends.
+    private boolean read(Supplier<Boolean> page) {
         try {
-            return reconnect.read(() -> pages.next(follow));
+            return reconnect.read(page);
         } catch (ClientException failure) {
             if (failure.kind() == ClientException.Kind.NOT_FOUND
                     || failure.kind() == ClientException.Kind.FAILED) {
@@ -85,13 +92,18 @@ final class LogFollower {
         Map<String, Long> attempts = new HashMap<>();
         Map<String, LinePages> open = new LinkedHashMap<>();
         while (!session.out().checkError()) {
-            Job array = reconnect.read(() -> client.jobs().get(id)).value();
+            long millis = watch.nextPauseMillis();
+            Job array =
+                    reconnect.read(() -> client.jobs().await(id, WaitHeaders.END, millis)).value();
+            boolean held = client.connection().waitedMillis().orElse(0) > 0;
             printNew(reconnect.read(() -> LogSource.tasks(client, id)), choice, attempts, open);
             if (JobWatch.ended(array)) {
                 session.out().flush();
                 return watch.exitCode(array);
             }
-            watch.pause();
+            if (!held) {
+                watch.pause();
+            }
         }
         return ExitCode.OK;
     }
@@ -105,61 +117,138 @@ final class LogFollower {
         }
     }
 
-    /// Follows all ranks.
+    /// Follows a job that was just submitted, from its first attempt.
     ///
     /// @return the exit code for the job's end
-    int follow(String id) throws IOException {
-        return follow(id, LineChoice.ALL);
+    int followNew(String id, LineChoice choice) throws IOException {
+        return follow(id, choice, true);
     }
 
-    /// Follows the lines that are wanted.
+    /// Follows the lines that are wanted, from the newest attempt.
     ///
     /// @return the exit code for the job's end
     int follow(String id, LineChoice choice) throws IOException {
-        long attempt = 0;
-        int quietLooks = 0;
-        Optional<LinePages> pages = Optional.empty();
-        while (true) {
-            Job job = reconnect.read(() -> client.jobs().get(id)).value();
-            if (job.status().tasks() != null) {
-                return followTasks(id, choice);
-            }
-            long newest = job.status().attempt();
-            boolean ended = JobWatch.ended(job);
-            // What an earlier attempt left without an end gets none.
-            boolean lineMayEnd = !ended && newest == attempt;
-            boolean moved = pages.isPresent() && next(pages.get(), lineMayEnd);
-            if (!moved && newest > attempt) {
-                pages.ifPresent(LinePages::finishLine);
-                if (attempt > 0) {
-                    session.say("-- attempt %d begins --".formatted(newest));
+        return follow(id, choice, false);
+    }
+
+    private int follow(String id, LineChoice choice, boolean fromFirst) throws IOException {
+        // Only a client that has connected once outlasts a controller's restart.
+        long millis = client.connection().hasConnected() ? Long.MAX_VALUE : 0;
+        Job job = awaitAttempt(id, 1, millis);
+        if (job.status().tasks() != null) {
+            return followTasks(id, choice);
+        }
+        var attempts = new Attempts(id, choice, fromFirst);
+        return controllerWaits() ? attempts.await(job) : attempts.poll(job);
+    }
+
+    private Job awaitAttempt(String id, long number, long millis) {
+        String goal = WaitHeaders.ATTEMPT + number;
+        return reconnect.read(() -> client.jobs().await(id, goal, millis)).value();
+    }
+
+    private boolean controllerWaits() {
+        return client.connection().waitedMillis().isPresent();
+    }
+
+    private Job job(String id) {
+        return reconnect.read(() -> client.jobs().get(id)).value();
+    }
+
+    /// The logs of one job's attempts, one after the other.
+    private final class Attempts {
+        private final String id;
+        private final LineChoice choice;
+        private final boolean fromFirst;
+        private long attempt;
+        private Optional<LinePages> pages = Optional.empty();
+
+        Attempts(String id, LineChoice choice, boolean fromFirst) {
+            this.id = id;
+            this.choice = choice;
+            this.fromFirst = fromFirst;
+        }
+
+        /// Each request returns when there are lines, the log is complete, or an attempt begins.
+        int await(Job first) throws IOException {
+            JobStatus status = first.status();
+            // Whoever read this may have seen enough: `stoker logs 12 -f | grep -m1 ready`.
+            while (!session.out().checkError()) {
+                boolean moved;
+                if (pages.isPresent() && pages.get().end().isEmpty()) {
+                    LinePages open = pages.get();
+                    moved = read(open::await) || open.end().isPresent();
+                    status = open.end().orElse(status);
+                } else if (status.attempt() > attempt) {
+                    begin(status);
+                    continue;
+                } else if (JobWatch.ended(status)) {
+                    return finish(first, status);
+                } else {
+                    status = awaitAttempt(id, attempt + 1, Long.MAX_VALUE).status();
+                    moved = status.attempt() > attempt || JobWatch.ended(status);
                 }
-                LineChoice all =
+                if (!moved && !controllerWaits()) {
+                    // The log could not be read, or an older controller leads now.
+                    return poll(job(id));
+                }
+                if (!moved) {
+                    watch.pauseUnlessHeld();
+                }
+            }
+            return ExitCode.OK;
+        }
+
+        /// A controller before 0.5.0 does not say when a log is complete, so this looks again.
+        int poll(Job first) throws IOException {
+            int quietLooks = 0;
+            for (Job job = first; ; job = job(id)) {
+                long newest = job.status().attempt();
+                boolean ended = JobWatch.ended(job);
+                // What an earlier attempt left without an end gets none.
+                boolean lineMayEnd = !ended && newest == attempt;
+                boolean moved = pages.isPresent() && next(pages.get(), lineMayEnd);
+                if (!moved && newest > attempt) {
+                    begin(job.status());
+                    quietLooks = 0;
+                } else if (session.out().checkError()) {
+                    return ExitCode.OK;
+                } else if (moved) {
+                    watch.quicken();
+                    quietLooks = 0;
+                } else if (ended && (attempt == 0 || ++quietLooks >= FINAL_LOOKS)) {
+                    return finish(job, job.status());
+                } else {
+                    watch.pause();
+                }
+            }
+        }
+
+        /// Opens the next attempt that the controller still has, however briefly it ran.
+        private void begin(JobStatus status) {
+            long next = status.attempt();
+            if ((attempt > 0 || fromFirst) && status.attempts() != null) {
+                for (JobStatus.Attempt one : status.attempts()) {
+                    next = one.number() > attempt ? Math.min(next, one.number()) : next;
+                }
+            }
+            pages.ifPresent(LinePages::finishLine);
+            LineChoice wanted = choice;
+            if (attempt > 0) {
+                session.out().flush();
+                session.say("-- attempt %d begins --".formatted(next));
+                wanted =
                         new LineChoice(
                                 choice.ranks(), 0, choice.since(), choice.pattern(), choice.form());
-                pages =
-                        Optional.of(
-                                new LinePages(
-                                        client, session, id, newest, attempt == 0 ? choice : all));
-                attempt = newest;
-                quietLooks = 0;
-                continue;
             }
-            if (session.out().checkError()) {
-                // Whoever read this has seen enough: `stoker logs 12 -f | grep -m1 ready`.
-                return ExitCode.OK;
-            }
-            if (moved) {
-                watch.quicken();
-                quietLooks = 0;
-                continue;
-            }
-            if (ended && (attempt == 0 || ++quietLooks >= FINAL_LOOKS)) {
-                pages.ifPresent(LinePages::finishLine);
-                session.out().flush();
-                return watch.exitCode(job);
-            }
-            watch.pause();
+            pages = Optional.of(new LinePages(client, session, id, next, wanted));
+            attempt = next;
+        }
+
+        private int finish(Job job, JobStatus end) {
+            pages.ifPresent(LinePages::finishLine);
+            session.out().flush();
+            return watch.exitCode(job.metadata().id(), end);
         }
     }
 }

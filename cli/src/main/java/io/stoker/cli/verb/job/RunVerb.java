@@ -192,7 +192,7 @@ public final class RunVerb extends NamedVerb {
             Runtime.getRuntime().addShutdownHook(cancel);
         }
         LogFollower follower = new LogFollower(reconnect, session);
-        int code = follower.follow(id, firstOnly ? LineChoice.ALL.ofRanks("0") : LineChoice.ALL);
+        int code = follower.followNew(id, firstOnly ? LineChoice.ALL.ofRanks("0") : LineChoice.ALL);
         over.set(true);
         return code;
     }

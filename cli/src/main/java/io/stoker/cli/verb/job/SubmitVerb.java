@@ -151,7 +151,7 @@ public final class SubmitVerb extends NamedVerb {
         }
         session.out().flush();
         if (arguments.has("-f")) {
-            return new LogFollower(client, session).follow(id);
+            return new LogFollower(client, session).followNew(id, LineChoice.ALL);
         }
         int code =
                 arguments.has("-W") || manner.waits()

@@ -359,7 +359,11 @@ public final class JobRoutes implements ResourceApi {
     }
 
     private Reply one(Request request) {
-        return Listing.one(request, new JobShape(views, controller.now()).full(job(request)));
+        try (var wait = new JobWait(request, views)) {
+            JobImage job = wait.reached();
+            return wait.stamp(
+                    Listing.one(request, new JobShape(views, controller.now()).full(job)));
+        }
     }
 
     private Reply events(Request request) {

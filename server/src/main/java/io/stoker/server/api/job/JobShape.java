@@ -59,7 +59,7 @@ public final class JobShape {
     }
 
     /// {@return the whole job}
-    Job full(JobImage job) {
+    public Job full(JobImage job) {
         return shape(job, true);
     }
 

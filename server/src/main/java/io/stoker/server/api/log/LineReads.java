@@ -6,8 +6,9 @@ import io.stoker.api.job.LogLines;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
-import io.stoker.model.NodeState;
 import io.stoker.model.WorkerImage;
+import io.stoker.server.api.job.JobShape;
+import io.stoker.server.api.job.JobWait;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
@@ -16,16 +17,19 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.port.WorkerLines.Question;
 import io.stoker.server.view.Ranks;
+import io.stoker.server.wait.Waiters.Change;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.BoundedPattern;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +48,9 @@ final class LineReads {
     private static final int MOST_BYTES_IN_ALL = 2 << 20;
     private static final long PATIENCE_SECONDS = 8;
 
+    /// For logs whose growth nobody reports: those of pods, and of agents before 0.5.0.
+    private static final long POLL_MILLIS = 500;
+
     private final Controller controller;
     private final RememberedLines remembered = new RememberedLines();
 
@@ -54,7 +61,15 @@ final class LineReads {
     private record Missing(String code, String message) {}
 
     /// What was read, and of whom something is missing.
-    private record Read(Ranks ranks, MergedLines merged, Map<WorkerImage, Missing> missing) {
+    ///
+    /// @param complete whether nothing follows it
+    /// @param told whether an event or a node's report announces whatever follows it
+    private record Read(
+            Ranks ranks,
+            MergedLines merged,
+            Map<WorkerImage, Missing> missing,
+            boolean complete,
+            boolean told) {
         int rankCount() {
             return (int) merged.next().keySet().stream().map(ranks::rank).distinct().count();
         }
@@ -63,23 +78,59 @@ final class LineReads {
         boolean isOpen(MergedLines.RankLine one) {
             return one.line().open() && !ranks.removed(one.rank());
         }
+
+        boolean hasNews() {
+            return complete || merged.more() || !merged.lines().isEmpty();
+        }
     }
 
-    Reply read(Request request, JobImage job) {
-        LogReads.requireNoArray(job);
-        Optional<AttemptImage> attempt = LogReads.attempt(request.query(), job);
-        Read read =
-                attempt.isEmpty()
-                        ? new Read(
-                                Ranks.of(job, 0),
-                                new MergedLines(List.of(), new TreeMap<>(), false),
-                                Map.of())
-                        : read(request.query(), job, attempt.get());
-        return request.prefers("text/plain") ? text(job, read) : json(job, attempt, read);
+    Reply read(Request request) {
+        try (var wait = new JobWait(request, controller.views())) {
+            JobImage job = wait.job();
+            LogReads.requireNoArray(job);
+            wait.subscribe(Change.OUTPUT, job.id());
+            Optional<AttemptImage> attempt = LogReads.attempt(request.query(), job);
+            SortedMap<Integer, Long> cursor = cursor(request.query().value("cursor").orElse(""));
+            Read read = read(request.query(), job, attempt, cursor, wait);
+            while (!read.hasNews() && wait.await(read.told() ? Long.MAX_VALUE : POLL_MILLIS)) {
+                job = wait.job();
+                attempt = same(attempt, job);
+                read = read(request.query(), job, attempt, read.merged().next(), wait);
+            }
+            return wait.stamp(
+                    request.prefers("text/plain")
+                            ? text(job, read)
+                            : json(job, attempt, read, wait.asked()));
+        }
     }
 
-    private Read read(Request.Query query, JobImage job, AttemptImage attempt) {
-        SortedMap<Integer, Long> cursor = cursor(query.value("cursor").orElse(""));
+    /// A cursor belongs to one attempt, so a request that waits does not move on to the next.
+    private static Optional<AttemptImage> same(Optional<AttemptImage> before, JobImage job) {
+        return job.attempts().stream()
+                .filter(one -> before.isEmpty() || one.epoch() == before.get().epoch())
+                .findFirst()
+                .or(() -> before);
+    }
+
+    private Read read(
+            Request.Query query,
+            JobImage job,
+            Optional<AttemptImage> attempt,
+            SortedMap<Integer, Long> cursor,
+            JobWait wait) {
+        if (attempt.isEmpty()) {
+            var nothing = new MergedLines(List.of(), new TreeMap<>(), false);
+            return new Read(Ranks.of(job, 0), nothing, Map.of(), job.state().terminal(), true);
+        }
+        var end = new LogEnd(controller.views(), job, attempt.get(), controller.now());
+        return read(query, end, cursor, wait);
+    }
+
+    private Read read(
+            Request.Query query, LogEnd end, SortedMap<Integer, Long> cursor, JobWait wait) {
+        JobImage job = end.job();
+        AttemptImage attempt = end.attempt();
+        boolean ended = wait.asked() && end.reached();
         Ranks ranks = Ranks.of(job, attempt);
         String named = query.value("rank").orElse("all");
         List<WorkerImage> chosen = workers(named, job, ranks);
@@ -89,10 +140,11 @@ final class LineReads {
         String pattern = pattern(query);
         int tail = cursor.isEmpty() ? tail(query) : 0;
         int mostBytes = Math.clamp(MOST_BYTES_IN_ALL / workers.size(), LEAST_BYTES, MOST_BYTES);
-        boolean whole = query.flag("follow") && chosen.size() > 1;
+        boolean whole = query.flag("follow") && chosen.size() > 1 && !ended;
         Map<WorkerImage, Asked> asked = new LinkedHashMap<>();
         for (WorkerImage worker : workers) {
             int rank = worker.allocation().rank();
+            wait.subscribe(Change.NODE, worker.allocation().nodeId());
             Question question =
                     new Question(
                             worker.allocation().nodeId(),
@@ -102,17 +154,33 @@ final class LineReads {
                             pattern,
                             tail,
                             mostBytes,
-                            whole && !(ranks.removed(rank) && worker.exit().isPresent()));
+                            whole && !(ranks.removed(rank) && worker.exit().isPresent()),
+                            wait.waits() && !ended);
             asked.put(worker, new Asked(question, controller.readLines(question)));
         }
+        return collect(end, ended, ranks, asked, unread(logs, chosen));
+    }
+
+    private Read collect(
+            LogEnd end,
+            boolean ended,
+            Ranks ranks,
+            Map<WorkerImage, Asked> asked,
+            Map<WorkerImage, Missing> unread) {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        Set<WorkerImage> unavailable = new HashSet<>();
+        Set<WorkerImage> unwatched = new HashSet<>();
         SortedMap<Integer, WorkerLines> lines = new TreeMap<>();
         Map<WorkerImage, Missing> missing = new LinkedHashMap<>();
         asked.forEach((worker, one) -> {
             long untilNanos = isLeftBehind(ranks, worker) ? System.nanoTime() : until;
             WorkerLines answer = await(one.answer(), one.question(), untilNanos);
             lines.put(worker.allocation().rank(), answer);
+            if (LogEnd.prints(worker) && !answer.watched()) {
+                unwatched.add(worker);
+            }
             if (!answer.problem().isEmpty()) {
+                unavailable.add(worker);
                 missing.put(worker, new Missing("unavailable", answer.problem()));
             } else if (!answer.deleted().isEmpty()) {
                 missing.put(worker, new Missing("no_log", answer.deleted()));
@@ -120,6 +188,18 @@ final class LineReads {
                 missing.put(worker, new Missing("no_log", "its node has no log of it"));
             }
         });
+        missing.putAll(unread);
+        MergedLines merged = MergedLines.of(lines);
+        return new Read(
+                ranks,
+                merged,
+                missing,
+                ended && !merged.more() && unavailable.stream().noneMatch(end::mayReturn),
+                !ended && unavailable.isEmpty() && unwatched.isEmpty());
+    }
+
+    private static Map<WorkerImage, Missing> unread(RankLogs logs, List<WorkerImage> chosen) {
+        Map<WorkerImage, Missing> missing = new LinkedHashMap<>();
         logs.omitted()
                 .ifPresent(one -> missing.put(one, new Missing("omitted", RankLogs.note(one))));
         if (chosen.size() > MOST_RANKS) {
@@ -133,18 +213,13 @@ final class LineReads {
                                             MOST_RANKS,
                                             Math.min(chosen.size(), 2 * MOST_RANKS) - 1)));
         }
-        return new Read(ranks, MergedLines.of(lines), missing);
+        return missing;
     }
 
     /// The silent node of a replaced worker must not delay the lines of the others.
     private boolean isLeftBehind(Ranks ranks, WorkerImage worker) {
         return ranks.removed(worker.allocation().rank())
-                && controller
-                        .views()
-                        .node(worker.allocation().nodeId())
-                        .filter(node ->
-                                node.state() == NodeState.SUSPECT || node.state() == NodeState.LOST)
-                        .isPresent();
+                && LogEnd.isOnSilentNode(controller.views(), worker);
     }
 
     /// A question on its way to a node.
@@ -292,7 +367,7 @@ final class LineReads {
                                 .replaceAll("[^ -~]", "?"));
     }
 
-    private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read) {
+    private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read, boolean waits) {
         MergedLines merged = read.merged();
         List<LogLines.MissingRank> missing = new ArrayList<>();
         read.missing()
@@ -308,7 +383,13 @@ final class LineReads {
                         missing,
                         read.rankCount(),
                         cursor(merged.next()),
-                        merged.more()));
+                        merged.more(),
+                        waits ? read.complete() : null,
+                        waits && read.complete()
+                                ? new JobShape(controller.views(), controller.now())
+                                        .full(job)
+                                        .status()
+                                : null));
     }
 
     private static LogLines.Line line(Read read, MergedLines.RankLine one) {

@@ -60,7 +60,7 @@ public final class LogRoutes implements ResourceApi {
                                 "/api/v1/jobs/{id}/lines",
                                 TAG,
                                 "The log lines of a job's workers, in time order",
-                                request -> lines.read(request, JobNumbers.job(request, views)))
+                                lines::read)
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
                         .query(

@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.model.AccessRole;
 import io.stoker.server.access.Allowances;
 import io.stoker.server.access.Caller;
@@ -49,6 +50,10 @@ final class AccessFilter implements Filter {
         }
         requireAllowance(who, request);
         Reply reply = gate.whileSignedIn(who, caller.as(who, () -> next.handle(request)));
+        if (reply.headers().containsKey(WaitHeaders.WAITED)) {
+            // The token may have been revoked while the request waited.
+            gate.identify(request, weighty, request.route().admitted());
+        }
         return reply instanceof Reply.Live live ? live.within(caller, who) : reply;
     }
 

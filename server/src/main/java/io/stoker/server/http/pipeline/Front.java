@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.server.access.Allowances;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.Tokens;
@@ -91,7 +92,10 @@ public final class Front implements AutoCloseable {
         metrics.began(template);
         Reply reply = next.handle(request);
         long size = reply instanceof Reply.Full full ? full.body().length : 0;
-        metrics.ended(request.method(), template, reply.status(), size, System.nanoTime() - began);
+        // A wait that the caller asked for is no latency.
+        long waitedMillis = Long.parseLong(reply.headers().getOrDefault(WaitHeaders.WAITED, "0"));
+        long nanos = Math.max(0, System.nanoTime() - began - waitedMillis * 1_000_000);
+        metrics.ended(request.method(), template, reply.status(), size, nanos);
         return reply;
     }
 

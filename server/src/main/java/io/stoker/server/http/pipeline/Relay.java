@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.model.edge.Frames;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.server.http.Problem;
@@ -77,6 +78,8 @@ final class Relay implements Filter, AutoCloseable {
                     "if-none-match",
                     "last-event-id",
                     CONSISTENT,
+                    WaitHeaders.MILLIS,
+                    WaitHeaders.FOR,
                     "user-agent",
                     "x-stoker-csrf",
                     "x-stoker-user");
@@ -298,9 +301,11 @@ final class Relay implements Filter, AutoCloseable {
                         ? tunnels.passOnAsync(out)
                         : client.sendAsync(out, Relay::body).thenApply(one -> reply(one, leader));
         long patience = now() + ANSWER_MILLIS;
+        long lookMillis =
+                request.header(WaitHeaders.MILLIS).isPresent() ? STREAM_LOOK_MILLIS : LOOK_MILLIS;
         while (true) {
             try {
-                Reply reply = answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                Reply reply = answer.get(lookMillis, TimeUnit.MILLISECONDS);
                 if (!saysNotLeader(reply)) {
                     return new Passed.Answered(reply);
                 }

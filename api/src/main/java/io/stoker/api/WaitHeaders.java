@@ -1,0 +1,24 @@
+package io.stoker.api;
+
+/// The headers with which a read of a job or of its lines waits for a change. They are no query
+/// parameters, so that a controller before 0.5.0 ignores them even under strict handling.
+public final class WaitHeaders {
+
+    /// How long the controller may hold the request.
+    public static final String MILLIS = "stoker-wait-millis";
+
+    /// What a read of the job waits for: [#END], [#START], or [#ATTEMPT] and a number.
+    public static final String FOR = "stoker-wait-for";
+
+    /// How long the controller held the request; absent from the reply of one that cannot wait.
+    public static final String WAITED = "stoker-waited-millis";
+
+    public static final String END = "end";
+    public static final String START = "start";
+    public static final String ATTEMPT = "attempt=";
+
+    /// A longer wait is cut to this, which is below the timeouts of relays and common proxies.
+    public static final long MAX_MILLIS = 25_000;
+
+    private WaitHeaders() {}
+}

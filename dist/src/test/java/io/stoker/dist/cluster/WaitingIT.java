@@ -1,0 +1,165 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands that wait for real workers, through a proxy that counts connections and requests.
+@Timeout(120)
+class WaitingIT {
+    private static final Pattern REQUEST = Pattern.compile("(GET|POST) /\\S* HTTP/1.1");
+
+    @TempDir private static Path folder;
+    private static TwoNodes cluster;
+
+    private final List<ByteArrayOutputStream> connections = new CopyOnWriteArrayList<>();
+    private ServerSocket proxy;
+    private Shell shell;
+
+    @BeforeAll
+    static void start() {
+        cluster = TwoNodes.start(folder);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void openProxy() throws IOException {
+        proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        Thread.startVirtualThread(this::accept);
+        shell = new Shell(folder).set("STOKER_SERVER", "http://127.0.0.1:" + proxy.getLocalPort());
+    }
+
+    @AfterEach
+    void closeProxy() throws IOException {
+        proxy.close();
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = proxy.accept();
+                var server =
+                        new Socket(proxy.getInetAddress(), URI.create(cluster.url()).getPort());
+                var sent = new ByteArrayOutputStream();
+                connections.add(sent);
+                Thread.startVirtualThread(() -> copy(client, server, sent));
+                Thread.startVirtualThread(
+                        () -> copy(server, client, OutputStream.nullOutputStream()));
+            }
+        } catch (IOException closed) {
+            // The test is over.
+        }
+    }
+
+    private static void copy(Socket from, Socket to, OutputStream record) {
+        try (from;
+                to) {
+            byte[] bytes = new byte[8192];
+            for (int count; (count = from.getInputStream().read(bytes)) >= 0; ) {
+                record.write(bytes, 0, count);
+                to.getOutputStream().write(bytes, 0, count);
+            }
+        } catch (IOException closed) {
+            // The other direction has ended.
+        }
+    }
+
+    private long requests() {
+        return connections.stream()
+                .flatMap(sent -> REQUEST.matcher(sent.toString(StandardCharsets.UTF_8)).results())
+                .count();
+    }
+
+    private Shell direct() {
+        return new Shell(folder).set("STOKER_SERVER", cluster.url());
+    }
+
+    private Path file(String text) throws IOException {
+        return Files.writeString(Files.createTempFile(folder, "job", ".yaml"), text);
+    }
+
+    private String submit(String text) throws IOException {
+        Shell.Ran ran = direct().run("submit", file(text).toString());
+        assertThat(ran.code()).as(ran.err()).isZero();
+        return ran.out().replaceFirst("(?s)\\D*(\\d+).*", "$1");
+    }
+
+    @Test
+    void aQuietRunTakesThreeRequestsOverOneConnection() {
+        Shell.Ran ran = shell.run("run", "--", "sh", "-c", "sleep 1; exit 7");
+
+        assertThat(ran.code()).as(ran.err()).isEqualTo(7);
+        assertThat(requests()).isEqualTo(3);
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void anArrayIsAwaitedWithTwoRequests() throws IOException {
+        Shell.Ran ran = shell.run("wait", submit("{run: sleep 1, gpus: 0, array: 0-2}"));
+
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(requests()).isLessThanOrEqualTo(2);
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void linesThatWorkersPrintWhileTheyStopAreShown() throws Exception {
+        String id =
+                submit(
+                        """
+                        workers: 2
+                        gpus: 2
+                        run: |
+                          trap 'sleep $((2 + RANK)); printf saved; exit' TERM
+                          sleep 1; echo ready
+                          while :; do sleep 0.1; done
+                        """);
+        Shell.Running logs = shell.start("logs", id, "-f");
+        TestWaits.await()
+                .untilAsserted(
+                        () -> assertThat(logs.out().toString()).contains("[0] ready", "[1] ready"));
+
+        assertThat(direct().run("cancel", id).code()).isZero();
+
+        assertThat(logs.end().get().out()).contains("[0] saved\n", "[1] saved\n");
+        // No wait ran into its timeout and none was a poll: each brought a line or the end.
+        assertThat(requests()).isLessThanOrEqualTo(7);
+    }
+
+    @Test
+    void everyAttemptIsShownInOrder() throws IOException {
+        Path job =
+                file(
+                        "{run: 'printf try$STOKER_ATTEMPT; exit 3', gpus: 0, retries: {max: 2, backoff: {first: 100ms}}}");
+
+        Shell.Ran ran = shell.run("submit", job.toString(), "-f");
+
+        assertThat(ran.out()).as(ran.err()).endsWith("try0\ntry1\ntry2\n");
+        assertThat(ran.code()).isEqualTo(3);
+    }
+}

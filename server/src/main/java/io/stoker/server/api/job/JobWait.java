@@ -1,0 +1,136 @@
+package io.stoker.server.api.job;
+
+import io.stoker.api.WaitHeaders;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobState;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.Reply;
+import io.stoker.server.http.Request;
+import io.stoker.server.pace.ServedRequest;
+import io.stoker.server.view.Views;
+import io.stoker.server.wait.Waiters.Change;
+import io.stoker.server.wait.Waiters.Waiter;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// The wait of one request for the job in its path, as [WaitHeaders] describes it. Without the
+/// header, or while too many requests wait, it is over from the start.
+public final class JobWait implements AutoCloseable {
+    private final Request request;
+    private final Views views;
+    private final long jobId;
+    private final boolean led;
+    private final long deadlineNanos;
+    private final Optional<Waiter> waiter;
+    private long waitedNanos;
+
+    public JobWait(Request request, Views views) {
+        this.request = request;
+        this.views = views;
+        this.led = views.ready();
+        long millis = millis(request);
+        this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        this.jobId = JobNumbers.of(request, views);
+        Optional<Long> arrayId =
+                millis == 0 ? Optional.empty() : job().spec().task().map(task -> task.arrayId());
+        this.waiter = millis == 0 ? Optional.empty() : views.waiters().open();
+        subscribe(Change.JOB, jobId);
+        // A task that never started ends by an event of its array.
+        arrayId.ifPresent(id -> subscribe(Change.JOB, id));
+        waiter.ifPresent(one -> request.client().onDisconnect(one::wake));
+    }
+
+    private static long millis(Request request) {
+        String text = request.header(WaitHeaders.MILLIS).orElse("0");
+        if (!text.matches("\\d{1,18}")) {
+            throw Problem.parameter(
+                    WaitHeaders.MILLIS, "expected milliseconds, such as 20000, found " + text);
+        }
+        return Math.min(Long.parseLong(text), WaitHeaders.MAX_MILLIS);
+    }
+
+    /// {@return the job as it is now, and as the caller may see it}
+    public JobImage job() {
+        return JobNumbers.job(jobId, views);
+    }
+
+    /// {@return the job once it has reached what the request waits for, or the wait is over}
+    JobImage reached() {
+        Predicate<JobImage> goal = goal(request.header(WaitHeaders.FOR).orElse(WaitHeaders.END));
+        JobImage job = job();
+        while (!job.state().terminal() && !goal.test(job) && await(Long.MAX_VALUE)) {
+            job = job();
+        }
+        return job;
+    }
+
+    /// An array has no attempts, and no event says that it runs.
+    private static Predicate<JobImage> goal(String text) {
+        if (text.equals(WaitHeaders.END)) {
+            return _ -> false;
+        }
+        if (text.equals(WaitHeaders.START)) {
+            return job -> job.tasks().isPresent() || job.state() == JobState.RUNNING;
+        }
+        if (text.matches(WaitHeaders.ATTEMPT + "\\d{1,9}")) {
+            int number = Integer.parseInt(text.substring(WaitHeaders.ATTEMPT.length()));
+            return job -> job.tasks().isPresent() || job.attemptCount() >= number;
+        }
+        throw Problem.parameter(
+                WaitHeaders.FOR, "expected end, start or attempt=NUMBER, found " + text);
+    }
+
+    /// {@return whether the request may wait at all}
+    public boolean waits() {
+        return waiter.isPresent();
+    }
+
+    public void subscribe(Change change, long id) {
+        waiter.ifPresent(one -> one.subscribe(change, id));
+    }
+
+    /// Waits for a change, at most `maxMillis`.
+    ///
+    /// @return whether to read again; false once the request is to be answered with what it has
+    public boolean await(long maxMillis) {
+        long beganNanos = System.nanoTime();
+        long leftNanos = deadlineNanos - beganNanos;
+        if (waiter.isEmpty() || leftNanos <= 0 || !wanted()) {
+            return false;
+        }
+        ServedRequest.beforeWait();
+        try {
+            long maxNanos = TimeUnit.MILLISECONDS.toNanos(maxMillis);
+            boolean woken = waiter.get().await(Math.min(leftNanos, maxNanos));
+            return (woken || maxNanos < leftNanos) && wanted();
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            waitedNanos += System.nanoTime() - beganNanos;
+        }
+    }
+
+    /// A former leader may hear no more events; its request goes to the next one.
+    private boolean wanted() {
+        return !request.client().isGone() && (views.ready() || !led);
+    }
+
+    /// {@return whether the request has asked to wait}
+    public boolean asked() {
+        return request.header(WaitHeaders.MILLIS).isPresent();
+    }
+
+    /// {@return the reply, which says how long it was held}
+    public Reply stamp(Reply reply) {
+        return asked() && reply instanceof Reply.Full full
+                ? full.with(WaitHeaders.WAITED, Long.toString(waitedNanos / 1_000_000))
+                : reply;
+    }
+
+    @Override
+    public void close() {
+        waiter.ifPresent(Waiter::close);
+    }
+}
