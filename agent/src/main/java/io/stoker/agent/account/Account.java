@@ -1,6 +1,6 @@
 package io.stoker.agent.account;
 
-import io.stoker.agent.os.ThreadIdentity;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.model.edge.SmallFile;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A Unix account, as this node's name service described it when a worker started.
 ///
@@ -22,18 +21,6 @@ import org.jspecify.annotations.Nullable;
 public record Account(
         String name, int uid, int gid, Path home, List<Integer> groups, List<String> limits) {
     private static final int MAX_FILE_BYTES = 1 << 20;
-
-    /// Accesses files with this account's rights: see [ThreadIdentity#as].
-    public <T extends @Nullable Object> T access(ThreadIdentity.Action<T> action)
-            throws IOException {
-        return ThreadIdentity.as(uid, gid, groups, action);
-    }
-
-    /// Accesses files with an account's rights, or with the agent's when there is none.
-    public static <T extends @Nullable Object> T access(
-            Optional<Account> account, ThreadIdentity.Action<T> action) throws IOException {
-        return account.isPresent() ? account.get().access(action) : action.run();
-    }
 
     /// {@return words in front of a program that make it run as this account}
     public List<String> become() {
@@ -89,7 +76,7 @@ public record Account(
 
     /// {@return the account that was recorded; empty when there is no such file}
     public static Optional<Account> read(Path file) throws IOException {
-        if (Files.notExists(file)) {
+        if (EffectiveAccess.isMissing(file)) {
             return Optional.empty();
         }
         List<String> lines = SmallFile.regularText(file, MAX_FILE_BYTES).lines().toList();

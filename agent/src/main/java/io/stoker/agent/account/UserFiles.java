@@ -1,6 +1,7 @@
 package io.stoker.agent.account;
 
 import io.stoker.agent.os.Descriptor;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.agent.os.ThreadIdentity;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
@@ -52,13 +53,16 @@ public record UserFiles(Optional<Account> account) {
                                         List.of())));
     }
 
-    /// Runs file access with these rights: see [ThreadIdentity#as].
+    /// Runs file access with these rights: see [ThreadIdentity#as]. It asks about files
+    /// through [EffectiveAccess].
     public <T extends @Nullable Object> T access(ThreadIdentity.Action<T> action)
             throws IOException {
-        return Account.access(account, action);
+        return account.orElse(null) instanceof Account one
+                ? ThreadIdentity.as(one.uid(), one.gid(), one.groups(), action)
+                : action.run();
     }
 
-    /// {@return whether a test such as `Files::exists` holds with these rights}
+    /// {@return whether a test such as `Files::isDirectory` holds with these rights}
     public boolean test(Path path, Predicate<Path> test) {
         try {
             return access(() -> test.test(path));
@@ -68,7 +72,7 @@ public record UserFiles(Optional<Account> account) {
     }
 
     public boolean exists(Path path) {
-        return test(path, Files::exists);
+        return test(path, EffectiveAccess::exists);
     }
 
     public FileTime modifiedAt(Path path) throws IOException {

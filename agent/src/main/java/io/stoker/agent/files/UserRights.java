@@ -9,6 +9,6 @@ import java.util.Optional;
 record UserRights(Optional<JobUser> user) implements FileRights {
     @Override
     public <T> T run(Call<T> call) throws IOException {
-        return user.isPresent() ? user.get().access(call::run) : call.run();
+        return JobUser.filesOf(user).access(call::run);
     }
 }

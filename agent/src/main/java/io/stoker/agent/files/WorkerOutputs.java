@@ -1,6 +1,7 @@
 package io.stoker.agent.files;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.JobUser;
@@ -175,7 +176,9 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
                         Files.isDirectory(
                                 directory.work().resolve(asked.path()), LinkOption.NOFOLLOW_LINKS));
         Map<String, String> words = new TreeMap<>();
-        if (!hasOwn || rights.run(() -> Files.exists(folder(argument).resolve(asked.path())))) {
+        if (!hasOwn
+                || rights.run(
+                        () -> EffectiveAccess.exists(folder(argument).resolve(asked.path())))) {
             reader.list(folder(argument), asked.path(), FolderEntry.MAX_LISTED + 1)
                     .forEach(one -> words.put(one.name(), one.word()));
         }

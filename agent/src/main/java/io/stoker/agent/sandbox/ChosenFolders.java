@@ -40,7 +40,8 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
         Path firm = Path.of("/");
         for (Path name : real) {
             Path folder = firm;
-            if (!user.access(() -> stays(Entry.at(folder.resolve(name)), Entry.at(folder)))) {
+            if (!user.files()
+                    .access(() -> stays(Entry.at(folder.resolve(name)), Entry.at(folder)))) {
                 break;
             }
             firm = firm.resolve(name);
@@ -63,7 +64,7 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
 
     boolean hasNoLinks(Path path) throws IOException {
         try {
-            return user.access(path::toRealPath).equals(path);
+            return user.files().access(path::toRealPath).equals(path);
         } catch (FileSystemException moved) {
             return false;
         }

@@ -75,7 +75,7 @@ public final class ContainerFolders {
             return path;
         }
         try {
-            Path real = chosen.get().user().access(path::toRealPath);
+            Path real = chosen.get().user().files().access(path::toRealPath);
             OwnTmp.requireOutside(field, real);
             // In front, so that what may only be read does not cover what may be written.
             first.addFirst(chosen.get().mount(real, writable));

@@ -169,7 +169,7 @@ final class ContainerMounts {
         Files.setAttribute(directory.temporary(), "unix:mode", 01770);
         try {
             if (entry.target().getNameCount() > 2
-                    || user.access(() -> Files.isDirectory(entry.source()))) {
+                    || user.files().access(() -> Files.isDirectory(entry.source()))) {
                 Files.createDirectory(
                         top,
                         PosixFilePermissions.asFileAttribute(

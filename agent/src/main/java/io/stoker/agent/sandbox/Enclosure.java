@@ -98,9 +98,7 @@ public final class Enclosure {
         }
         OwnTmp.requireOutside(field, folder.normalize());
         try {
-            OwnTmp.requireOutside(
-                    field,
-                    user.isPresent() ? user.get().access(folder::toRealPath) : folder.toRealPath());
+            OwnTmp.requireOutside(field, JobUser.filesOf(user).access(folder::toRealPath));
         } catch (FileSystemException moved) {
             // A job can bring this about, and must not make its node look broken.
             throw new Program.NotRunnable(

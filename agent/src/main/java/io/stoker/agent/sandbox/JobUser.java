@@ -3,7 +3,6 @@ package io.stoker.agent.sandbox;
 import io.stoker.agent.account.Account;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.AccessList;
-import io.stoker.agent.os.ThreadIdentity;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The user that a worker runs as, where it is another than the agent's own.
 ///
@@ -51,10 +49,13 @@ public record JobUser(Account account, boolean personal) {
                 new Account(name(), uid(), gid(), account.home(), all, account.limits()), personal);
     }
 
-    /// Accesses files with this user's rights: see [ThreadIdentity#as].
-    public <T extends @Nullable Object> T access(ThreadIdentity.Action<T> action)
-            throws IOException {
-        return account.access(action);
+    public UserFiles files() {
+        return new UserFiles(Optional.of(account));
+    }
+
+    /// {@return a user's access to files; the agent's own without one}
+    public static UserFiles filesOf(Optional<JobUser> user) {
+        return new UserFiles(user.map(JobUser::account));
     }
 
     /// {@return words in front of a program that make it run as this user}
@@ -207,9 +208,7 @@ public record JobUser(Account account, boolean personal) {
         put("LOGNAME", name(), variables, asked);
         put(
                 "HOME",
-                (new UserFiles(Optional.of(account)).test(account.home(), Files::isDirectory)
-                                ? account.home()
-                                : work)
+                (files().test(account.home(), Files::isDirectory) ? account.home() : work)
                         .toString(),
                 variables,
                 asked);

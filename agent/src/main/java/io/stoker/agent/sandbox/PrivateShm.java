@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.os.ShmFolder;
@@ -40,7 +41,7 @@ public final class PrivateShm {
                 ShmFolder.exists(attempt) || asked(order) && !peerUsesNodes(order, directory);
         if (wanted
                 && !usesMps(order, variables)
-                && folders.stream().noneMatch(PrivateShm::wouldHide)
+                && !wouldHide(directory.files(), folders)
                 && mountable()) {
             new ShmFolder(directory.path()).join(attempt);
         }
@@ -79,6 +80,10 @@ public final class PrivateShm {
     private static boolean usesMps(Order.StartWorker order, Map<String, String> variables) {
         String pipes = variables.getOrDefault(MpsDaemons.VARIABLE, MpsDaemons.DEFAULT_PIPES);
         return order.allocation().gpuMask() != 0 && Files.exists(Path.of(pipes, "control"));
+    }
+
+    private static boolean wouldHide(UserFiles files, List<Path> folders) throws IOException {
+        return files.access(() -> folders.stream().anyMatch(PrivateShm::wouldHide));
     }
 
     private static boolean wouldHide(Path folder) {

@@ -1,5 +1,6 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.io.IOException;
@@ -88,6 +89,7 @@ public final class Program {
         List<NotRunnable> refused = new ArrayList<>();
         List<String> found =
                 user.get()
+                        .files()
                         .access(() -> {
                             try {
                                 return find(argv, workingDirectory, searchPath);
@@ -115,13 +117,13 @@ public final class Program {
     }
 
     private static Path at(String name, Path file) throws NotRunnable {
-        if (!Files.exists(file)) {
+        if (!EffectiveAccess.exists(file)) {
             throw new NotRunnable(
                     127,
                     "run: there is no file '%s' on this node (looked at %s)%s"
                             .formatted(name, file, name.startsWith("/") ? "" : "; " + FILES_HINT));
         }
-        if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
+        if (!Files.isRegularFile(file) || !EffectiveAccess.isExecutable(file)) {
             throw new NotRunnable(
                     126,
                     "run: '%s' is not an executable file; chmod +x it or name its interpreter first"
@@ -161,7 +163,9 @@ public final class Program {
             throws NotRunnable {
         for (String directory : searchPath.split(":")) {
             Path file = workingDirectory.resolve(directory).resolve(name);
-            if (!name.isEmpty() && Files.isRegularFile(file) && Files.isExecutable(file)) {
+            if (!name.isEmpty()
+                    && Files.isRegularFile(file)
+                    && EffectiveAccess.isExecutable(file)) {
                 return file;
             }
         }

@@ -1,5 +1,7 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.account.UserFiles;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
@@ -11,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Says in a worker's log when a script that its job names was saved on Windows, which a shell's
@@ -51,9 +52,10 @@ public record ScriptWarnings(
         List<String> commands = find(COMMAND, text);
         Set<String> scripts = new LinkedHashSet<>(commands);
         scripts.addAll(find(SHELL_FILE, text));
+        UserFiles files = JobUser.filesOf(user);
         for (String name : scripts) {
             Path file = work.resolve(name);
-            if (!asUser(Files::isRegularFile, file)) {
+            if (!files.test(file, Files::isRegularFile)) {
                 continue;
             }
             if (ChosenFolders.succeeds(enclosure, user, HAS_CRLF_OR_BOM, file)) {
@@ -63,7 +65,7 @@ public record ScriptWarnings(
             }
             if (commands.contains(name)
                     && !text.contains("chmod")
-                    && !asUser(Files::isExecutable, file)) {
+                    && !files.test(file, EffectiveAccess::isExecutable)) {
                 directory.explain(
                         "'%s' is not executable; chmod +x it or name its interpreter first"
                                 .formatted(name));
@@ -79,9 +81,5 @@ public record ScriptWarnings(
                 .distinct()
                 .limit(MAX_SCRIPTS)
                 .toList();
-    }
-
-    private boolean asUser(Predicate<Path> check, Path file) throws IOException {
-        return user.isPresent() ? user.get().access(() -> check.test(file)) : check.test(file);
     }
 }

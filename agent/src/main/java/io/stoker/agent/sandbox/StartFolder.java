@@ -1,5 +1,6 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
@@ -66,7 +67,7 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
     }
 
     /// @param asked the job's `workdir`
-    public void require(String asked) throws IOException, Program.NotRunnable {
+    public void require(String asked) throws Program.NotRunnable {
         Path path = directory.work().resolve(asked);
         // The worker's own directory is given to its user later in the start.
         boolean own = path.normalize().startsWith(directory.path());
@@ -87,7 +88,7 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
     }
 
     /// An upload's links are followed with its user's rights only.
-    private boolean exists(Path own) throws IOException {
+    private boolean exists(Path own) {
         Path path = own.normalize();
         return List.of(directory.path(), directory.work(), directory.temporary()).contains(path)
                 || canEnter(own);
@@ -95,15 +96,13 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
 
     /// For the message only: the worker enters the folder itself, see [Handover]. A look at
     /// its `.` needs the same right.
-    private boolean canEnter(Path path) throws IOException {
-        return user.isPresent()
-                ? user.get().access(() -> Files.isDirectory(path.resolve(".")))
-                : Files.isDirectory(path) && Files.isExecutable(path);
+    private boolean canEnter(Path path) {
+        return JobUser.filesOf(user).test(path.resolve("."), Files::isDirectory);
     }
 
-    private boolean isMissing(Path path) throws IOException {
+    private boolean isMissing(Path path) {
         return user.isPresent()
-                ? user.get().access(() -> Files.notExists(path))
+                ? user.get().files().test(path, EffectiveAccess::isMissing)
                 : !Files.isDirectory(path);
     }
 }

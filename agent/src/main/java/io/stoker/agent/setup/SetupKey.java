@@ -3,10 +3,10 @@ package io.stoker.agent.setup;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.store.chunk.ContentHash;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.FileTree;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.files.JobFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -20,10 +20,11 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Hashes what decides the result of a `setup`: its user, image and command, the project's
@@ -242,19 +243,25 @@ final class SetupKey {
         }
         try {
             parts.put("copy " + folder, files.access(() -> listing(folder)));
-        } catch (IOException | UncheckedIOException unreadable) {
-            unshare("it copies a folder that Stoker cannot read");
+        } catch (IOException unreadable) {
+            unshare(
+                    "it copies a folder that is unreadable, or has over %d files"
+                            .formatted(MAX_COPIED_FILES));
         }
     }
 
     private static String listing(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder.toRealPath())) {
-            return all.limit(MAX_COPIED_FILES)
-                    .map(Path::toFile)
-                    .map(file -> file + " " + file.length() + " " + file.lastModified())
-                    .sorted()
-                    .collect(Collectors.joining("\n"));
-        }
+        SortedSet<String> lines = new TreeSet<>();
+        FileTree.forEachFile(
+                folder.toRealPath(),
+                (file, found) -> {
+                    lines.add(
+                            file + " " + found.size() + " " + found.lastModifiedTime().toMillis());
+                    if (lines.size() > MAX_COPIED_FILES) {
+                        throw new IOException("too many files");
+                    }
+                });
+        return String.join("\n", lines);
     }
 
     /// {@return a glob for the keys that differ from this one only in files and variables}

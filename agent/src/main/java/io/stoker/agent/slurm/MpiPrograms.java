@@ -3,6 +3,7 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.launch.MpiLaunchers;
 import io.stoker.agent.os.Descriptor;
+import io.stoker.agent.os.EffectiveAccess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -119,7 +120,9 @@ record MpiPrograms(Path root, Path directory, String searchPath, UserFiles files
     private Use ofFile(String name, boolean intoScripts) {
         try (Descriptor held = Descriptor.hold(Path.of(seen(name)))) {
             boolean code =
-                    name.endsWith(".py") || name.endsWith(".sh") || Files.isExecutable(held.path());
+                    name.endsWith(".py")
+                            || name.endsWith(".sh")
+                            || EffectiveAccess.isExecutable(held.path());
             if (!code || !Files.isRegularFile(held.path()) || Files.size(held.path()) == 0) {
                 return Use.NONE;
             }

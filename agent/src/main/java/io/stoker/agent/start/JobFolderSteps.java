@@ -83,7 +83,7 @@ final class JobFolderSteps {
         }
 
         @Override
-        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
+        public void setUp(Launch launch) throws Program.NotRunnable {
             Optional<String> asked = launch.job().workingDirectory();
             if (asked.isEmpty()) {
                 return;

@@ -2,6 +2,7 @@ package io.stoker.agent.workdir;
 
 import com.google.re2j.Pattern;
 import io.stoker.agent.os.BlockingCall;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.model.Cause;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WorkerExit;
@@ -134,7 +135,7 @@ public record OutputPromise(Path folder, List<String> paths) {
 
     private boolean isThere(String path) {
         if (path.indexOf('*') < 0 && path.indexOf('?') < 0) {
-            return Files.exists(folder.resolve(path));
+            return EffectiveAccess.exists(folder.resolve(path));
         }
         // Not the JDK's patterns: with many stars they try for years.
         Pattern pattern = Pattern.compile(expression(path));

@@ -5,6 +5,7 @@ import io.stoker.agent.cleanup.Cleanup.Target;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
 import java.io.IOException;
@@ -138,7 +139,7 @@ public record Retention(Path workers, LogSpace space) {
 
     /// {@return whether a folder is a virtual environment of Python, or one of conda}
     public static boolean isEnvironment(Path folder) {
-        return Files.exists(folder.resolve("pyvenv.cfg"))
-                || Files.exists(folder.resolve("conda-meta"));
+        return EffectiveAccess.exists(folder.resolve("pyvenv.cfg"))
+                || EffectiveAccess.exists(folder.resolve("conda-meta"));
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.agent.account.Account;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.ShellTimes;
 import io.stoker.agent.os.Trees;
@@ -215,8 +216,8 @@ public record WorkerDirectory(Path path) {
     /// {@return whether an earlier version, which recorded no account, opened this folder to the
     /// owner of [#work]}
     public boolean ofUnrecordedUser() throws IOException {
-        return Files.notExists(path.resolve("account"))
-                && Files.exists(work())
+        return EffectiveAccess.isMissing(path.resolve("account"))
+                && EffectiveAccess.exists(work())
                 && Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_EXECUTE);
     }
 

@@ -80,14 +80,22 @@ public final class ArchiveWriter {
                     (inner, folder) ->
                             (folder && folders.contains(inner)
                                             || rights.run(() ->
-                                                    Files.notExists(
-                                                            root.resolve(path).resolve(inner),
-                                                            LinkOption.NOFOLLOW_LINKS)))
+                                                    isMissing(root.resolve(path).resolve(inner))))
                                     && added.includes(inner, folder);
             descend(OpenFolder.of(other, rights), names(path), whole);
         }
         out.write(END);
         out.flush();
+    }
+
+    /// `Files.notExists` can check with other rights than the thread's.
+    private static boolean isMissing(Path path) {
+        try {
+            Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return false;
+        } catch (IOException failed) {
+            return failed instanceof NoSuchFileException;
+        }
     }
 
     /// {@return the first `max` entries by name of the folder at `path`; nothing is written}

@@ -32,6 +32,7 @@ import io.stoker.rules.offenders.server.CallsForeignCode;
 import io.stoker.rules.offenders.server.ChainsConstructors;
 import io.stoker.rules.offenders.server.EndsProcess;
 import io.stoker.rules.offenders.server.IsProgram;
+import io.stoker.rules.offenders.server.LooksAsRoot;
 import io.stoker.rules.offenders.server.RepeatsTask;
 import io.stoker.rules.offenders.server.WalksFolder;
 import io.stoker.testing.Slow;
@@ -88,6 +89,14 @@ class HouseRulesTest {
                         HouseRules::onlyTheAgentCallsForeignCode,
                         CallsForeignCode.class),
                 new Case("exit", HouseRules::onlyProgramsExit, EndsProcess.class),
+                new Case(
+                        "one class acts as a user",
+                        _ -> UserFileRules.onlyUserFilesChangesIdentity(),
+                        LooksAsRoot.class),
+                new Case(
+                        "no access(2) as a user",
+                        _ -> UserFileRules.nothingChecksAsRootWhileItActsAsAUser(),
+                        LooksAsRoot.class),
                 new Case("walks", HouseRules::walksSurviveVanishedFiles, WalksFolder.class),
                 new Case(
                         "periodic tasks",

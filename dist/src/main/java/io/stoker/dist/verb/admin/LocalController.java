@@ -2,6 +2,7 @@ package io.stoker.dist.verb.admin;
 
 import io.stoker.agent.account.Account;
 import io.stoker.agent.account.NameService;
+import io.stoker.agent.account.UserFiles;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -78,9 +79,8 @@ record LocalController(Settings settings) {
                                         .lookUp(owner)
                                         .orElseThrow(
                                                 () -> new IOException("no account owns " + data)));
-        return Account.access(
-                account,
-                () -> {
+        return new UserFiles(account)
+                .access(() -> {
                     Path directory = Doorkeeper.authorityIn(data);
                     Faces faces =
                             Faces.read(directory)
