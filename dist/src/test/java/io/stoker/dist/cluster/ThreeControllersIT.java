@@ -146,6 +146,30 @@ class ThreeControllersIT {
     }
 
     @Test
+    void aFollowedLogIsWholeAfterTheLeaderDies() throws Exception {
+        start("c1");
+        node = Optional.of(startNode());
+        start("c2", "--join", controllers.getFirst().url());
+        start("c3", "--join", controllers.getFirst().url());
+        Path hold = Files.createFile(folder.resolve("hold"));
+        String job =
+                run(
+                        "talks",
+                        "echo one; while [ -e %s ]; do sleep 0.1; done; echo two".formatted(hold));
+        LiveProcess killed = leader();
+        Shell follower = shell(controllers.get((controllers.indexOf(killed) + 1) % 3));
+        Shell.Running logs = follower.start("logs", job, "-f");
+        Shell.Running wait = follower.start("wait", job);
+        TestWaits.await().until(() -> logs.out().toString().equals("one\n"));
+
+        killed.kill();
+        Files.delete(hold);
+
+        assertThat(logs.end().get().out()).isEqualTo("one\ntwo\n");
+        assertThat(wait.end().get().code()).as(wait.err().toString()).isZero();
+    }
+
+    @Test
     void readsThroughAFollowerSurviveAnElection() throws Exception {
         start("c1");
         node = Optional.of(startNode());
