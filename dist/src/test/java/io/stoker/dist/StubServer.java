@@ -108,6 +108,10 @@ public final class StubServer implements AutoCloseable {
                         String.valueOf(exchange.getRequestHeaders().getFirst("Prefer")),
                         body));
         List<Answer> known = answers.get(call);
+        if (known == null) {
+            // Unless a test asks for it, the stub sends whole items whatever fields are named.
+            known = answers.get(call.replaceFirst("fields=[^&]*&", ""));
+        }
         Answer answer =
                 known == null
                         ? new Answer(

@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.client.Items;
+import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.spec.document.Suggestions;
@@ -15,9 +16,11 @@ import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.text.CsvText;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -46,16 +49,26 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     ///
     /// @param wide whether only `-o wide` shows it
     /// @param notable rows for which a table shows it although it is wide
+    /// @param fields what `cell` and `notable` read, as paths of the API; none for the whole item
     public record Column<T>(
             String title,
             boolean right,
             boolean wide,
-            Predicate<T> notable,
+            @Nullable Predicate<T> notable,
             Place place,
             UnaryOperator<String> paint,
-            Function<T, @Nullable Object> cell) {
+            Function<T, @Nullable Object> cell,
+            List<String> fields) {
         private Column(String title, boolean right, Function<T, @Nullable Object> cell) {
-            this(title, right, false, _ -> false, Place.EVERYWHERE, UnaryOperator.identity(), cell);
+            this(
+                    title,
+                    right,
+                    false,
+                    null,
+                    Place.EVERYWHERE,
+                    UnaryOperator.identity(),
+                    cell,
+                    List.of());
         }
 
         String text(T item) {
@@ -64,7 +77,16 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
 
         boolean inTable(boolean wideTable, List<T> items) {
             return place != Place.ONLY_CSV
-                    && (wideTable || !wide || items.stream().anyMatch(notable));
+                    && (wideTable
+                            || !wide
+                            || (notable != null && items.stream().anyMatch(notable)));
+        }
+
+        private boolean mayShow(OutputFormat format) {
+            return format == OutputFormat.CSV
+                    ? place != Place.ONLY_TABLE
+                    : place != Place.ONLY_CSV
+                            && (format == OutputFormat.WIDE || !wide || notable != null);
         }
 
         /// {@return a column of text}
@@ -79,11 +101,11 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
 
         /// {@return the same column, only shown by `-o wide`}
         public Column<T> onlyWide() {
-            return onlyWideUnless(_ -> false);
+            return new Column<>(title, right, true, null, place, paint, cell, fields);
         }
 
         public Column<T> onlyWideUnless(Predicate<T> anyRow) {
-            return new Column<>(title, right, true, anyRow, place, paint, cell);
+            return new Column<>(title, right, true, anyRow, place, paint, cell, fields);
         }
 
         public Column<T> lastInCsv() {
@@ -99,25 +121,50 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         }
 
         private Column<T> at(Place newPlace) {
-            return new Column<>(title, right, wide, notable, newPlace, paint, cell);
+            return new Column<>(title, right, wide, notable, newPlace, paint, cell, fields);
         }
 
         /// {@return the same column, its cells coloured}
         public Column<T> painted(UnaryOperator<String> newPaint) {
-            return new Column<>(title, right, wide, notable, place, newPaint, cell);
+            return new Column<>(title, right, wide, notable, place, newPaint, cell, fields);
+        }
+
+        /// {@return the same column, which reads only these fields, such as `status.state`}
+        public Column<T> from(String... paths) {
+            return new Column<>(title, right, wide, notable, place, paint, cell, List.of(paths));
         }
 
         /// {@return the same column for rows that contain its items}
         public <R> Column<R> within(Function<R, T> item) {
+            Predicate<T> own = notable;
             return new Column<>(
                     title,
                     right,
                     wide,
-                    row -> notable.test(item.apply(row)),
+                    own == null ? null : row -> own.test(item.apply(row)),
                     place,
                     paint,
-                    row -> cell.apply(item.apply(row)));
+                    row -> cell.apply(item.apply(row)),
+                    fields);
         }
+    }
+
+    /// {@return the query, which asks only for the fields that this format shows} The columns must
+    /// read the item's name too.
+    public Query narrow(Query query, OutputFormat format) {
+        boolean whole =
+                switch (format) {
+                    case JSON, JSONL, YAML -> true;
+                    case TABLE, WIDE, CSV, NAME -> false;
+                };
+        Set<String> paths = new LinkedHashSet<>();
+        for (Column<T> column : columns) {
+            if (column.mayShow(format)) {
+                whole |= column.fields().isEmpty();
+                paths.addAll(column.fields());
+            }
+        }
+        return whole ? query : query.with("fields", String.join(",", paths));
     }
 
     /// {@return the items that the parameters name; all of them where there are no parameters}

@@ -5,6 +5,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.client.Items;
@@ -14,8 +15,7 @@ import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// A verb that lists one kind of resource. It takes no lambda for its options: the start-up cache
-/// cannot hold one that names a class of picocli.
+/// A verb that lists one kind of resource.
 public final class ListVerb<T> extends NamedVerb {
     private static final int MAX_ITEMS = 1_000_000;
 
@@ -95,7 +95,7 @@ public final class ListVerb<T> extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         List<String> nodes = filters.contains(Filter.NODES) ? arguments.positionals() : List.of();
-        Query query =
+        Query chosen =
                 Query.NONE
                         .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
                         .with(
@@ -109,20 +109,22 @@ public final class ListVerb<T> extends NamedVerb {
                                         : null)
                         .with("realm", arguments.textOrNull("--realm"))
                         .with("q", arguments.textOrNull("--grep"));
+        Listing<T> shown = listing.apply(session.ink());
+        OutputFormat format = Listing.format(arguments);
+        Query query = shown.narrow(chosen, format);
         if (filters.contains(Filter.CLUSTERS)) {
             var all =
                     AllClusters.ask(
                             arguments, session, client -> source.list(client, query, MAX_ITEMS));
             if (all.isPresent()) {
-                return AllClusters.printItems(
-                        all.get(), listing.apply(session.ink()), Listing.format(arguments));
+                return AllClusters.printItems(all.get(), shown, format);
             }
         }
         Items<T> items = source.list(Servers.client(arguments, session), query, MAX_ITEMS);
         if (filters.contains(Filter.NAMES)) {
-            listing.apply(session.ink()).printNamed(arguments, session, items);
+            shown.printNamed(arguments, session, items);
         } else {
-            listing.apply(session.ink()).print(session, Listing.format(arguments), items);
+            shown.print(session, format, items);
         }
         return ExitCode.OK;
     }

@@ -55,32 +55,60 @@ public final class NodeLists {
                 "node",
                 node -> node.metadata().name(),
                 List.of(
-                        left("NODE", node -> node.metadata().name()),
+                        left("NODE", (Node node) -> node.metadata().name()).from("metadata.name"),
                         left("REALM", (Node node) -> node.spec().realm())
+                                .from("spec.realm")
                                 .onlyWideUnless(node -> !"real".equals(node.spec().realm())),
-                        left("STATE", (Node node) -> node.status().display()).painted(ink::state),
+                        left("STATE", (Node node) -> node.status().display())
+                                .from("status.display")
+                                .painted(ink::state),
                         left("GPUS(A/I/F/T)", (Node node) -> counts(node.status().gpus()))
+                                .from("status.gpus")
                                 .onlyCsv(),
                         count("GPUS", Node.GpuCounts::total),
                         count("USED", Node.GpuCounts::allocated),
                         count("IDLE", Node.GpuCounts::idle),
                         count("FAULTY", Node.GpuCounts::faulted)
                                 .onlyWideUnless(node -> node.status().gpus().faulted() > 0),
-                        left("TYPE", NodeLists::types),
-                        left("RACK", node -> node.spec().rack()),
-                        right("UTIL", node -> percent(node.status().utilizationRatio())),
-                        right("TEMP", node -> rounded(node.status().maxTemperatureCelsius(), "C")),
-                        right("POWER", node -> rounded(node.status().powerWatts(), "W")),
-                        right("JOBS", node -> node.status().jobs().size()),
-                        right("AGE", node -> Cells.age(node.status().stateSince())),
+                        left("TYPE", NodeLists::types).from("spec.gpus.type", "spec.gpus.virtual"),
+                        left("RACK", (Node node) -> node.spec().rack()).from("spec.rack"),
+                        right("UTIL", (Node node) -> percent(node.status().utilizationRatio()))
+                                .from("status.utilizationRatio"),
+                        right(
+                                        "TEMP",
+                                        (Node node) ->
+                                                rounded(node.status().maxTemperatureCelsius(), "C"))
+                                .from("status.maxTemperatureCelsius"),
+                        right("POWER", (Node node) -> rounded(node.status().powerWatts(), "W"))
+                                .from("status.powerWatts"),
+                        right("JOBS", (Node node) -> node.status().jobs().size())
+                                .from("status.jobs"),
+                        right("AGE", (Node node) -> Cells.age(node.status().stateSince()))
+                                .from("status.stateSince"),
                         right("CPUS", (Node node) -> Cells.milli(node.spec().cpuMilli()))
+                                .from("spec.cpuMilli")
                                 .onlyWide(),
-                        right("MEMORY", (Node node) -> size(node.spec().memoryMib())).onlyWide(),
-                        right("HEARD", NodeLists::heard).onlyWide(),
-                        left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
-                        left("LABELS", NodeLists::labels).onlyWide().lastInCsv(),
-                        right("DISK-FREE", NodeLists::diskFree).onlyWide().lastInCsv(),
-                        left("REASON", NodeLists::reason)));
+                        right("MEMORY", (Node node) -> size(node.spec().memoryMib()))
+                                .from("spec.memoryMib")
+                                .onlyWide(),
+                        right("HEARD", NodeLists::heard).from("status.lastHeardSeconds").onlyWide(),
+                        left("ADDRESS", (Node node) -> node.spec().address())
+                                .from("spec.address")
+                                .onlyWide(),
+                        left("LABELS", NodeLists::labels)
+                                .from("metadata.labels")
+                                .onlyWide()
+                                .lastInCsv(),
+                        right("DISK-FREE", NodeLists::diskFree)
+                                .from("status.disk.freeMib")
+                                .onlyWide()
+                                .lastInCsv(),
+                        left("REASON", NodeLists::reason)
+                                .from(
+                                        "status.drained",
+                                        "status.state",
+                                        "status.stateReason",
+                                        "status.drainReason")));
     }
 
     private static String reason(Node node) {
@@ -133,7 +161,9 @@ public final class NodeLists {
     }
 
     private static Listing.Column<Node> count(String title, Function<Node.GpuCounts, Object> cell) {
-        return right(title, (Node node) -> cell.apply(node.status().gpus())).onlyTable();
+        return right(title, (Node node) -> cell.apply(node.status().gpus()))
+                .from("status.gpus")
+                .onlyTable();
     }
 
     private static String counts(Node.GpuCounts gpus) {

@@ -26,15 +26,29 @@ final class JobColumns {
                 "job",
                 job -> job.metadata().id(),
                 List.of(
-                        right("ID", JobColumns::id),
-                        left("NAME", job -> job.metadata().name()),
-                        left("QUEUE", job -> job.spec().queue()),
-                        left("USER", job -> job.spec().user()),
+                        right("ID", JobColumns::id)
+                                .from("metadata.id", "metadata.task", "spec.array"),
+                        left("NAME", (Job job) -> job.metadata().name()).from("metadata.name"),
+                        left("QUEUE", (Job job) -> job.spec().queue()).from("spec.queue"),
+                        left("USER", (Job job) -> job.spec().user()).from("spec.user"),
                         left("REALM", (Job job) -> job.spec().realm())
+                                .from("spec.realm")
                                 .onlyWideUnless(job -> !"real".equals(job.spec().realm())),
-                        left("ST", JobColumns::letters).onlyCsv(),
-                        left("STATE", JobColumns::state).onlyTable().painted(ink::state),
-                        right("TIME/LIMIT", JobColumns::timeAndLimit),
+                        left("ST", JobColumns::letters)
+                                .from("status.state", "status.flags")
+                                .onlyCsv(),
+                        left("STATE", JobColumns::state)
+                                .from("status.state", "status.flags")
+                                .onlyTable()
+                                .painted(ink::state),
+                        right("TIME/LIMIT", JobColumns::timeAndLimit)
+                                .from(
+                                        "spec.time.limitSeconds",
+                                        "status.state",
+                                        "status.startedAt",
+                                        "status.tasks",
+                                        "status.runSeconds",
+                                        "status.waitSeconds"),
                         left(
                                         "REQ",
                                         (Job job) ->
@@ -42,6 +56,7 @@ final class JobColumns {
                                                         + (job.status().virtual()
                                                                 ? " virtual"
                                                                 : ""))
+                                .from("status.request", "status.virtual")
                                 .onlyCsv(),
                         left(
                                         "REQUEST",
@@ -49,18 +64,43 @@ final class JobColumns {
                                                 RequestText.of(
                                                         job.status().request(),
                                                         job.status().virtual()))
+                                .from("status.request", "status.virtual")
                                 .onlyTable(),
-                        right("PRIO", (Job job) -> job.spec().priority()).onlyWide(),
-                        right("TRY", (Job job) -> job.status().attempt()).onlyWide(),
-                        right("RETRIES", (Job job) -> job.status().retries()).onlyWide(),
-                        right("REQUEUES", (Job job) -> job.status().requeues()).onlyWide(),
+                        right("PRIO", (Job job) -> job.spec().priority())
+                                .from("spec.priority")
+                                .onlyWide(),
+                        right("TRY", (Job job) -> job.status().attempt())
+                                .from("status.attempt")
+                                .onlyWide(),
+                        right("RETRIES", (Job job) -> job.status().retries())
+                                .from("status.retries")
+                                .onlyWide(),
+                        right("REQUEUES", (Job job) -> job.status().requeues())
+                                .from("status.requeues")
+                                .onlyWide(),
                         left("SUBMITTED", (Job job) -> Cells.time(job.status().submittedAt()))
+                                .from("status.submittedAt")
                                 .onlyWide(),
                         right("WAIT", (Job job) -> Spans.age((long) job.status().waitSeconds()))
+                                .from("status.waitSeconds")
                                 .onlyWide(),
-                        right("EXIT", (Job job) -> job.status().exitCode()).onlyWide(),
-                        right("COST", JobColumns::cost).onlyWide().lastInCsv(),
-                        left("NODES (REASON)", job -> nodesOrReason(job.status()))));
+                        right("EXIT", (Job job) -> job.status().exitCode())
+                                .from("status.exitCode")
+                                .onlyWide(),
+                        right("COST", JobColumns::cost)
+                                .from("status.cost.dollars")
+                                .onlyWide()
+                                .lastInCsv(),
+                        left("NODES (REASON)", (Job job) -> nodesOrReason(job.status()))
+                                .from(
+                                        "status.state",
+                                        "status.flags",
+                                        "status.reason.code",
+                                        "status.tasks",
+                                        "status.nodes",
+                                        "status.nodeCount",
+                                        "status.cause",
+                                        "status.message")));
     }
 
     /// Prints one job in the format that a program asked for, or runs `forPeople`.

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
@@ -83,12 +84,13 @@ public final class JobsVerb extends NamedVerb {
         int most = arguments.whole("--limit", 1, 1_000_000).orElse(1_000L).intValue();
         OutputFormat format = Listing.format(arguments);
         format = arguments.has("-w") && format == OutputFormat.TABLE ? OutputFormat.WIDE : format;
-        Query sorted = filters.with("sort", "metadata.id");
+        Listing<Job> listing = JobColumns.listing(session.ink());
+        Query sorted = listing.narrow(filters.with("sort", "metadata.id"), format);
         var all = AllClusters.ask(arguments, session, client -> client.jobs().list(sorted, most));
         if (all.isPresent()) {
-            return AllClusters.printItems(all.get(), JobColumns.listing(session.ink()), format);
+            return AllClusters.printItems(all.get(), listing, format);
         }
-        var list = new PagedListing<>(JobColumns.listing(session.ink()), session, format);
+        var list = new PagedListing<>(listing, session, format);
         Map<String, Integer> counts = new LinkedHashMap<>();
         Servers.client(arguments, session)
                 .jobs()
