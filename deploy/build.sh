@@ -34,6 +34,15 @@ commit() {
     [ -e "$home/.git" ] && git -C "$home" describe --always --abbrev=8 --dirty=-modified --exclude='*' 2>/dev/null
 }
 
+# Prints the path of a copy of a jar whose classes the start-up cache can hold. Later builds use it again.
+upgrade_classes() {
+    local copy="$builds/${1##*/}" tool="$home/deploy/UpgradeClasses.java"
+    if [ ! "$copy" -nt "$tool" ]; then
+        "$jdk/bin/java" -XX:TieredStopAtLevel=1 "$tool" "$1" "$copy.$$" >&2 && mv -f "$copy.$$" "$copy" || return 1
+    fi
+    printf '%s' "$copy"
+}
+
 # Puts a module's jar and its dependencies into one folder of a build, but not what `lib` holds already.
 collect_jars() {
     local module="$1" next="$2" folder="$3" entries entry name version
@@ -43,6 +52,9 @@ collect_jars() {
     for entry in "$home/$module/target/stoker-$module-$version.jar" "${entries[@]}"; do
         name="${entry##*/}"
         [ -e "$next/lib/$name" ] && continue
+        if [[ $name = picocli-* ]]; then
+            entry="$(upgrade_classes "$entry")" || fail "cannot upgrade the classes of $name"
+        fi
         # Maven overwrites the project's own jars; those of libraries never change.
         case "$entry" in
             "$home"/*) cp "$entry" "$next/$folder/$name" ;;
@@ -91,10 +103,15 @@ build_obstacle() {
     fi
 }
 
-# Sets $jdk, and makes $builds/current a build of today's sources where that is possible.
+# Makes $builds/current a build of today's sources where that is possible. Sets $jdk if it looked for one.
 update_build() {
     local obstacle=""
-    stale && obstacle="$(build_obstacle)"
+    # What nearly every command finds: one look at the sources, and no further program.
+    if stale; then
+        obstacle="$(build_obstacle)"
+    elif [ -x "$builds/current/runtime/bin/java" ]; then
+        return 0
+    fi
     if [ -x "$builds/current/runtime/bin/java" ]; then
         jdk="$(readlink -f -- "$builds/current/runtime")"
     else

@@ -29,13 +29,21 @@ public final class RecordJson {
 
     private RecordJson() {}
 
-    private record Layout(Constructor<?> constructor, RecordComponent[] components) {
+    private record Layout(
+            Constructor<?> constructor,
+            RecordComponent[] components,
+            String[] names,
+            Type[] types) {
         static Layout of(Class<?> type) {
             RecordComponent[] components = type.getRecordComponents();
             Class<?>[] types = new Class<?>[components.length];
             Arrays.setAll(types, i -> components[i].getType());
+            String[] names = new String[components.length];
+            Arrays.setAll(names, i -> name(components[i]));
+            Type[] generic = new Type[components.length];
+            Arrays.setAll(generic, i -> components[i].getGenericType());
             try {
-                return new Layout(type.getDeclaredConstructor(types), components);
+                return new Layout(type.getDeclaredConstructor(types), components, names, generic);
             } catch (NoSuchMethodException impossible) {
                 throw new IllegalStateException(impossible);
             }
@@ -56,12 +64,12 @@ public final class RecordJson {
     private static <T> T read(Json json, Class<T> type, boolean request) {
         Layout layout = LAYOUTS.get(type);
         @Nullable Object[] values = new Object[layout.components().length];
+        Map<String, Json> members = json.fields();
         for (int i = 0; i < values.length; i++) {
-            RecordComponent component = layout.components()[i];
             values[i] =
                     value(
-                            json.fields().getOrDefault(name(component), Json.NULL),
-                            component.getGenericType(),
+                            members.getOrDefault(layout.names()[i], Json.NULL),
+                            layout.types()[i],
                             request);
         }
         try {

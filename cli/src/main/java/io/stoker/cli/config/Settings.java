@@ -22,8 +22,12 @@ public final class Settings {
 
     Settings(Map<Setting, Value> values) {
         this.values = new EnumMap<>(values);
-        if (millis(Setting.SUSPECT) <= millis(Setting.HEARTBEAT)
-                || millis(Setting.LEASE) <= millis(Setting.SUSPECT)) {
+        // Reading a time initializes BigDecimal, which is a tenth of the time of a verb.
+        boolean set =
+                !builtIn(Setting.HEARTBEAT) || !builtIn(Setting.SUSPECT) || !builtIn(Setting.LEASE);
+        if (set
+                && (millis(Setting.SUSPECT) <= millis(Setting.HEARTBEAT)
+                        || millis(Setting.LEASE) <= millis(Setting.SUSPECT))) {
             throw CliFailure.usage(
                     "heartbeat, suspect, lease: expected each longer than the one before, found %s, %s, %s"
                             .formatted(

@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
 /// A job's request in words.
 public final class RequestText {
     private static final Pattern ROLE = Pattern.compile("(\\d+)x(\\S+)(.*)");
+    private static final Pattern BETWEEN_ROLES = Pattern.compile(" \\+ ");
+    private static final Pattern NUMBER = Pattern.compile("[\\d.]+");
 
     private RequestText() {}
 
     /// @param request the API's notation, such as `16x8 H100` or `1x2 cpu + 4x1`
     /// @param virtual whether its GPUs are slots without a device
     public static String of(@Nullable String request, boolean virtual) {
-        return Stream.of(Cells.text(request).split(" \\+ "))
+        return Stream.of(BETWEEN_ROLES.split(Cells.text(request)))
                 .map(role -> role(role, virtual))
                 .collect(Collectors.joining(" + "));
     }
@@ -28,7 +30,7 @@ public final class RequestText {
         String workers = role.group(1).equals("1") ? "" : role.group(1) + " x ";
         String amount = role.group(2);
         String type = role.group(3);
-        if (!amount.matches("[\\d.]+")) {
+        if (!NUMBER.matcher(amount).matches()) {
             return workers + "MIG " + amount + type;
         }
         String unit = type.equals(" cpu") ? " CPU" : (virtual ? " virtual" : "") + type + " GPU";

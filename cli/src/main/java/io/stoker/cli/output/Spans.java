@@ -4,7 +4,6 @@ import io.stoker.spec.document.Quantities;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.util.Locale;
 
 /// Spans and points of time as people write and read them.
 public final class Spans {
@@ -18,13 +17,16 @@ public final class Spans {
         long days = seconds / 86_400;
         long hours = seconds / 3_600 % 24;
         long minutes = seconds / 60 % 60;
+        String end = ":" + twoDigits(seconds % 60);
         if (days > 0) {
-            return String.format(
-                    Locale.ROOT, "%d-%02d:%02d:%02d", days, hours, minutes, seconds % 60);
+            return days + "-" + twoDigits(hours) + ":" + twoDigits(minutes) + end;
         }
-        return hours > 0
-                ? String.format(Locale.ROOT, "%d:%02d:%02d", hours, minutes, seconds % 60)
-                : String.format(Locale.ROOT, "%d:%02d", minutes, seconds % 60);
+        return hours > 0 ? hours + ":" + twoDigits(minutes) + end : minutes + end;
+    }
+
+    /// `String.format` is slow for a long list, and loads the data of a locale.
+    private static String twoDigits(long number) {
+        return (number < 10 ? "0" : "") + number;
     }
 
     /// {@return an age in at most two units: `42s`, `5m3s`, `2h10m`, `3d4h`}
@@ -51,12 +53,11 @@ public final class Spans {
     public static String time(Instant at, Instant now, ZoneId zone) {
         LocalDateTime local = LocalDateTime.ofInstant(at, zone);
         String clock =
-                String.format(
-                        Locale.ROOT,
-                        "%02d:%02d:%02d",
-                        local.getHour(),
-                        local.getMinute(),
-                        local.getSecond());
+                twoDigits(local.getHour())
+                        + ":"
+                        + twoDigits(local.getMinute())
+                        + ":"
+                        + twoDigits(local.getSecond());
         return local.toLocalDate().equals(LocalDateTime.ofInstant(now, zone).toLocalDate())
                 ? clock
                 : local.toLocalDate() + " " + clock;

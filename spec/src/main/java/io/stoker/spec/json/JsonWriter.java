@@ -54,26 +54,28 @@ public final class JsonWriter {
     }
 
     private static void value(Json value, JsonGenerator out) throws IOException {
-        switch (value) {
-            case Json.Obj(var members) -> {
-                out.writeStartObject();
-                for (Map.Entry<String, Json> member : members.entrySet()) {
-                    out.writeFieldName(member.getKey());
-                    value(member.getValue(), out);
-                }
-                out.writeEndObject();
+        // A switch over types generates a class at each start, which a verb cannot afford.
+        if (value instanceof Json.Obj(var members)) {
+            out.writeStartObject();
+            for (Map.Entry<String, Json> member : members.entrySet()) {
+                out.writeFieldName(member.getKey());
+                value(member.getValue(), out);
             }
-            case Json.Arr(var values) -> {
-                out.writeStartArray();
-                for (Json each : values) {
-                    value(each, out);
-                }
-                out.writeEndArray();
+            out.writeEndObject();
+        } else if (value instanceof Json.Arr(var values)) {
+            out.writeStartArray();
+            for (Json each : values) {
+                value(each, out);
             }
-            case Json.Str(String text) -> out.writeString(text);
-            case Json.Num(String literal) -> out.writeNumber(literal);
-            case Json.Bool(boolean flag) -> out.writeBoolean(flag);
-            case Json.Null _ -> out.writeNull();
+            out.writeEndArray();
+        } else if (value instanceof Json.Str(String text)) {
+            out.writeString(text);
+        } else if (value instanceof Json.Num(String literal)) {
+            out.writeNumber(literal);
+        } else if (value instanceof Json.Bool(boolean flag)) {
+            out.writeBoolean(flag);
+        } else {
+            out.writeNull();
         }
     }
 }

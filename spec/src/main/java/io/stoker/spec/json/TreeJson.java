@@ -18,30 +18,28 @@ public final class TreeJson {
 
     /// @param asTyped whether a job file reads `null` in this place as the word that was typed
     private static Json of(Tree tree, boolean asTyped) {
-        return switch (tree) {
-            case Tree.Scalar scalar ->
-                    switch (scalar.kind()) {
-                        case TEXT -> Json.of(scalar.text());
-                        case NUMBER -> number(scalar.text());
-                        case TRUTH -> Json.of(Boolean.parseBoolean(scalar.text()));
-                        case NOTHING -> asTyped ? Json.of(scalar.text()) : Json.NULL;
-                    };
-            case Tree.Items items ->
-                    new Json.Arr(
-                            items.values().stream()
-                                    .map(item -> of(item, item instanceof Tree.Scalar))
-                                    .toList());
-            case Tree.Entries entries -> {
-                Map<String, Json> members = new LinkedHashMap<>();
-                for (Tree.Entry entry : entries.values()) {
-                    boolean texts =
-                            entry.value() instanceof Tree.Entries
-                                    && TEXT_MAPS.contains(entry.key());
-                    members.put(entry.key(), of(entry.value(), asTyped || texts));
-                }
-                yield new Json.Obj(members);
-            }
-        };
+        // A switch over types generates a class at each start, which a verb cannot afford.
+        if (tree instanceof Tree.Scalar scalar) {
+            return switch (scalar.kind()) {
+                case TEXT -> Json.of(scalar.text());
+                case NUMBER -> number(scalar.text());
+                case TRUTH -> Json.of(Boolean.parseBoolean(scalar.text()));
+                case NOTHING -> asTyped ? Json.of(scalar.text()) : Json.NULL;
+            };
+        }
+        if (tree instanceof Tree.Items items) {
+            return new Json.Arr(
+                    items.values().stream()
+                            .map(item -> of(item, item instanceof Tree.Scalar))
+                            .toList());
+        }
+        Map<String, Json> members = new LinkedHashMap<>();
+        for (Tree.Entry entry : ((Tree.Entries) tree).values()) {
+            boolean texts =
+                    entry.value() instanceof Tree.Entries && TEXT_MAPS.contains(entry.key());
+            members.put(entry.key(), of(entry.value(), asTyped || texts));
+        }
+        return new Json.Obj(members);
     }
 
     /// {@return a number of YAML; one that JSON cannot write, such as `.inf`, stays a text}

@@ -264,7 +264,8 @@ public final class SubmitVerb extends NamedVerb {
     }
 
     private static String submitted(Job job, Destination target, boolean replayed, boolean stays) {
-        return "%s %d (%s)%s.%s%s"
+        // %d would load the data of the locale.
+        return "%s %s (%s)%s.%s%s"
                 .formatted(
                         replayed ? "Already submitted as job" : "Submitted job",
                         job.metadata().id(),
@@ -272,7 +273,7 @@ public final class SubmitVerb extends NamedVerb {
                         target.name().map(name -> " on cluster " + name).orElse(""),
                         stays
                                 ? ""
-                                : " Follow it: stoker logs %d -f%s"
+                                : " Follow it: stoker logs %s -f%s"
                                         .formatted(job.metadata().id(), target.flag()),
                         OutlookText.deadline(job.status().deadline()));
     }
