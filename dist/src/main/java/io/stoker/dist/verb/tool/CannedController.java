@@ -48,7 +48,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ServerSocketFactory;
 
-/// `train answers`: answers the verbs of a training, over HTTP or HTTPS and at a sign-in socket. It
+/// `train answers`: answers the verbs of a training, over HTTP, HTTPS and a sign-in socket. It
 /// is another process, because every verb loads all recorded classes at its start.
 final class CannedController implements AutoCloseable {
     /// The reply to a request: the first type whose path it contains.
