@@ -481,6 +481,7 @@ public final class Agent implements AutoCloseable {
             }
             hear(key, 0);
             tell(new AgentInput.WorkerUp(key, pid));
+            slurm.started(key);
         }
 
         @Override

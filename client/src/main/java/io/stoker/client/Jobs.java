@@ -168,7 +168,7 @@ public final class Jobs extends Resources<Job> {
         return collection().at(id).at("lines").with(query).get(LogLines.class);
     }
 
-    /// {@return the same page once it has lines or is complete} It returns earlier as [#await] does.
+    /// {@return the same page once it has lines or is complete, or earlier as with [#await]}
     public Reply<LogLines> awaitLines(String id, Query query, long millis) {
         return collection()
                 .at(id)

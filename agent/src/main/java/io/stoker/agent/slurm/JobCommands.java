@@ -52,7 +52,7 @@ final class JobCommands {
     private final Map<WorkerKey, ScriptSteps> scripts = new HashMap<>();
     private final ScheduledExecutorService timer;
     private final AtomicBoolean looksSoon = new AtomicBoolean();
-    private long busyUntil = Long.MIN_VALUE;
+    private volatile long busyUntil = Long.MIN_VALUE;
 
     /// Parts that run here for an `srun` elsewhere, and the rank of its script.
     private final Map<Hosted, Integer> hosted = new HashMap<>();
@@ -81,6 +81,10 @@ final class JobCommands {
                         Thread.ofPlatform().daemon().name("stoker-steps").factory(),
                         new ThreadPoolExecutor.DiscardPolicy());
         thread.allowCoreThreadTimeOut(true);
+    }
+
+    void expectStep() {
+        busyUntil = now() + BUSY_MILLIS;
     }
 
     void look(Map<WorkerKey, Path> folders) {

@@ -7,6 +7,7 @@ import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
+import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -55,6 +56,24 @@ public final class SlurmDesk implements AutoCloseable {
                                 timer);
         Periodic.schedule(
                 timer, this::look, LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Looks often for the step of an `srun` outside a job, which asks as soon as it has started.
+    public void started(WorkerKey key) {
+        if (workers.asking().containsKey(key)
+                && workers.steps()
+                        .environment(key)
+                        .filter(job -> SrunOptions.ONLY_STEP.equals(job.get("STOKER_RELAY_STEPS")))
+                        .isPresent()) {
+            expectStep(key.jobId());
+        }
+    }
+
+    private synchronized void expectStep(long jobId) {
+        if (!closed) {
+            of(jobId).expectStep();
+            look();
+        }
     }
 
     private synchronized void look() {

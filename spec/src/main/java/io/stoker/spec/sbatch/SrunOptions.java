@@ -25,6 +25,9 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     /// Set in a job that was submitted leniently: its steps leave out what would be refused.
     public static final String LENIENT = JobFeature.LENIENT_SRUN.reservedNames().getFirst();
 
+    /// The value of `STOKER_RELAY_STEPS` in a job whose script is one `srun`.
+    public static final String ONLY_STEP = "srun";
+
     private static final String NO_IMAGES = "name the image with `--container-image`";
 
     /// Options with a meaning here, as letter, colon and name; `=` needs a value, `?` may have one.

@@ -183,7 +183,7 @@ final class SlurmProgram {
                     : hold(options, line.argv(), true);
         }
         // Only the log of the first worker is shown, so the other nodes send their output there.
-        options.add("--export=ALL,STOKER_RELAY_STEPS=1");
+        options.add("--export=ALL,STOKER_RELAY_STEPS=" + SrunOptions.ONLY_STEP);
         Path program = Path.of(line.argv().getFirst()).getFileName();
         String text = "#!/bin/sh\nexec srun " + ShellText.line(words) + "\n";
         SlurmScript.Job script =
