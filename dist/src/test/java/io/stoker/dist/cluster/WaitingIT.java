@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
+import io.stoker.protocol.net.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,7 +50,7 @@ class WaitingIT {
 
     @BeforeEach
     void openProxy() throws IOException {
-        proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        proxy = new ServerSocket(FreePorts.next(), 0, InetAddress.getLoopbackAddress());
         Thread.startVirtualThread(this::accept);
         shell = new Shell(folder).set("STOKER_SERVER", "http://127.0.0.1:" + proxy.getLocalPort());
     }
