@@ -28,19 +28,8 @@ public record WorkerLines(
             long nextOffset,
             long reachedAt,
             boolean more,
-            String problem,
-            String deleted) {
-        this(known, lines, nextOffset, reachedAt, more, problem, deleted, false);
-    }
-
-    public WorkerLines(
-            boolean known,
-            List<Line> lines,
-            long nextOffset,
-            long reachedAt,
-            boolean more,
             String problem) {
-        this(known, lines, nextOffset, reachedAt, more, problem, "");
+        this(known, lines, nextOffset, reachedAt, more, problem, "", false);
     }
 
     public WorkerLines {
