@@ -46,20 +46,28 @@ conda_environment() {
   ) 7>"$STOKER_CACHE/conda.lock" || unavailable "micromamba did not install $wanted"
 }
 
-# Unpacks Debian's Slurm into $SLURM_FILES. It is not installed, so that no other test finds its commands.
-unpack_slurm() {
+# Unpacks Debian packages, unless the folder exists. They are not installed, so that no other test finds their
+# commands: unpack_debian FOLDER PACKAGE...
+unpack_debian() {
   local next
-  export SLURM_FILES=$STOKER_CACHE/slurm
-  [[ ! -d $SLURM_FILES ]] || return 0
-  [[ ${STOKER_INSTALL:-yes} = yes ]] || unavailable "--no-install, and $SLURM_FILES lacks Slurm"
-  mkdir -p "$STOKER_CACHE" && next=$(mktemp -d "$SLURM_FILES.XXXXXX") || exit
+  [[ ! -d $1 ]] || return 0
+  [[ ${STOKER_INSTALL:-yes} = yes ]] || unavailable "--no-install, and $1 lacks ${*:2}"
+  mkdir -p "$STOKER_CACHE" && next=$(mktemp -d "$1.XXXXXX") || exit
   (
-    cd "$next" && chmod 755 . &&
-      apt-get download -qq slurmd slurmctld slurmdbd slurm-client slurm-wlm-basic-plugins slurm-wlm-mysql-plugin 2>/dev/null &&
-      for package in *.deb; do dpkg -x "$package" . || exit; done &&
-      for daemon in slurmctld slurmd slurmstepd; do ln -s "$daemon-wlm" "usr/sbin/$daemon"; done
-  ) || { rm -rf "$next"; unavailable "apt-get did not download Slurm"; }
-  mv -T "$next" "$SLURM_FILES" || rm -rf "$next"
+    cd "$next" && chmod 755 . && apt-get download -qq "${@:2}" 2>/dev/null &&
+      for package in *.deb; do dpkg -x "$package" . || exit; done
+  ) || { rm -rf "$next"; unavailable "apt-get did not download ${*:2}"; }
+  mv -T "$next" "$1" || rm -rf "$next"
+}
+
+# Unpacks Debian's Slurm into $SLURM_FILES.
+unpack_slurm() {
+  local daemon
+  export SLURM_FILES=$STOKER_CACHE/slurm
+  unpack_debian "$SLURM_FILES" slurmd slurmctld slurmdbd slurm-client slurm-wlm-basic-plugins slurm-wlm-mysql-plugin
+  for daemon in slurmctld slurmd slurmstepd; do
+    [[ -L $SLURM_FILES/usr/sbin/$daemon ]] || ln -sf "$daemon-wlm" "$SLURM_FILES/usr/sbin/$daemon"
+  done
 }
 
 # Builds, and starts the suite again on a test host where there is one. That has no network, so installing comes

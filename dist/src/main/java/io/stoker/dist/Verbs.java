@@ -168,6 +168,7 @@ public final class Verbs {
                 new DoctorVerb(),
                 LauncherVerb.PACKAGE,
                 LauncherVerb.OPTIMIZE,
+                LauncherVerb.PAM_ADOPT,
                 new BenchVerb(),
                 new CompletionVerb(Verbs::all),
                 new VersionVerb(),

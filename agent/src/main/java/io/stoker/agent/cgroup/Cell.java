@@ -28,6 +28,9 @@ public record Cell(
 
     private static final String ENGINE_LEAF = "engine";
 
+    /// Where `stoker pam-adopt` puts SSH sessions, below the first group.
+    private static final String LOGIN_LEAF = "login";
+
     public Cell {
         directories = List.copyOf(directories);
     }
@@ -164,21 +167,35 @@ public record Cell(
         }
     }
 
-    /// {@return the processes inside, whatever group or session they moved to}
+    /// {@return the processes inside, whatever group or session they moved to, without [#logins]}
     public List<Long> members() {
-        List<Long> members = new ArrayList<>();
-        for (Path join : joins()) {
-            try {
-                Files.readAllLines(join).stream()
-                        .filter(line -> !line.isBlank())
-                        .map(line -> Long.parseLong(line.strip()))
-                        .filter(pid -> !members.contains(pid))
-                        .forEach(members::add);
-            } catch (IOException removed) {
-                // No group, no members.
-            }
+        List<Long> members =
+                new ArrayList<>(joins().stream().flatMap(Cell::processes).distinct().toList());
+        if (!members.isEmpty()) {
+            members.removeAll(logins());
         }
         return members;
+    }
+
+    /// {@return the processes of SSH sessions} They share the worker's limits and end with it, but
+    /// are no part of its program.
+    public List<Long> logins() {
+        return directories.stream()
+                .limit(1)
+                .map(group -> group.resolve(LOGIN_LEAF))
+                .filter(Files::isDirectory)
+                .flatMap(group -> processes(group.resolve("cgroup.procs")))
+                .toList();
+    }
+
+    private static Stream<Long> processes(Path file) {
+        try {
+            return Files.readAllLines(file).stream()
+                    .filter(line -> !line.isBlank())
+                    .map(line -> Long.parseLong(line.strip()));
+        } catch (IOException removed) {
+            return Stream.empty();
+        }
     }
 
     /// Removes the groups.

@@ -7,12 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Tells the processes of jobs from others. It finds mistakes, not a process that hides.
 final class ForeignProcesses {
     private static final int MAX_ANCESTORS = 64;
     private static final int MAX_ENVIRONMENT_BYTES = 1 << 20;
+
+    /// The control group of the SSH sessions that have joined a worker.
+    private static final Pattern LOGIN = Pattern.compile("(?m)/stoker[^/\\n]*/[\\d.]+/login$");
 
     private ForeignProcesses() {}
 
@@ -32,6 +36,7 @@ final class ForeignProcesses {
                         .toList();
         // Environments last: reading that of a worker which hangs can block.
         return !ancestors.contains(ProcessHandle.current().pid())
+                && !LOGIN.matcher(read(pid, "cgroup")).find()
                 && ancestors.reversed().stream()
                         .noneMatch(id -> ("\0" + read(id, "environ")).contains("\0STOKER_JOB_ID="));
     }

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Ends the processes that a worker left behind, and removes its control groups.
 final class Leftovers {
@@ -35,14 +36,18 @@ final class Leftovers {
     /// @return the processes that were still alive, and may hold a GPU
     List<ProcessStat> sweep(LiveWorker worker, Collection<ProcessStat> seen) {
         worker.cell().stopForks();
+        List<ProcessStat> logins = worker.logins();
         // The usual end needs no scan of /proc.
         if (seen.isEmpty()
+                && logins.isEmpty()
                 && !worker.cell().directories().isEmpty()
                 && worker.cell().members().isEmpty()
                 && !Files.isDirectory(worker.directory().container())) {
             return List.of();
         }
-        List<ProcessStat> left = WorkerProcesses.withOrphans(worker, ProcessStat.all(), seen).all();
+        List<ProcessStat> known = Stream.concat(seen.stream(), logins.stream()).toList();
+        List<ProcessStat> left =
+                WorkerProcesses.withOrphans(worker, ProcessStat.all(), known).all();
         signals.toEach(left, Signals.KILL);
         try {
             ContainerLaunch.of(worker.directory()).sweep(engine);
@@ -75,7 +80,8 @@ final class Leftovers {
         if (cell.directories().isEmpty() || cell.remove() || attempts >= REMOVE_ATTEMPTS) {
             return;
         }
-        cell.members().forEach(pid -> signals.toProcess(pid, Signals.KILL));
+        Stream.concat(cell.members().stream(), cell.logins().stream())
+                .forEach(pid -> signals.toProcess(pid, Signals.KILL));
         if (!timer.isShutdown()) {
             timer.schedule(() -> remove(cell, attempts + 1), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }

@@ -58,6 +58,14 @@ record LiveWorker(
                 .toList();
     }
 
+    /// {@return the processes of the SSH sessions that have joined it}
+    List<ProcessStat> logins() {
+        return cell.logins().stream()
+                .flatMap(pid -> ProcessStat.of(pid).stream())
+                .filter(ProcessStat::alive)
+                .toList();
+    }
+
     boolean alive() {
         return child.isPresent() ? !child.get().code().isDone() : shim.alive();
     }

@@ -106,11 +106,12 @@ public final class WorkerAccess {
                         .isPresent();
     }
 
-    /// {@return a worker's processes, also those that have left its groups}
+    /// {@return a worker's processes, also those that have left its groups, and its SSH sessions}
     public List<ProcessStat> processes(WorkerKey key) {
         return workers.apply(key)
                 .map(worker ->
-                        WorkerProcesses.withOrphans(worker, ProcessStat.all(), List.of()).all())
+                        WorkerProcesses.withOrphans(worker, ProcessStat.all(), worker.logins())
+                                .all())
                 .orElse(List.of());
     }
 

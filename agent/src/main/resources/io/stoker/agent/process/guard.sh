@@ -118,7 +118,14 @@ exit_if_idle() {
   while read -r name _ shim _ && [[ $name != "$agent" ]]; do
     [[ $shim = none ]] && forbid_start "$data/workers/$name"
   done <<<"$(tail -n +2 /proc/self/fd/3)"
-  [[ $(processes '') ]] || kill $$
+  [[ $(processes '') ]] && return
+  # SSH sessions must not outlive the last job.
+  for parent in "${parents[@]}"; do
+    for file in "$parent"/*/login/cgroup.procs; do
+      while read -r pid; do ((pid > 1)) && kill -KILL "$pid"; done <"$file"
+    done
+  done
+  kill $$
 }
 
 # Succeeds the first time that it is called for this worker and stage.

@@ -23,6 +23,7 @@ public enum Platform {
                     "compat",
                     "bench",
                     "optimize",
+                    "pam-adopt",
                     "package",
                     "train");
 

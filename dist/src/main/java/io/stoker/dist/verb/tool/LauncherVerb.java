@@ -30,6 +30,14 @@ public record LauncherVerb(String name, Group group, String summary, String need
                     "Make this installation start faster; run it once after unpacking an archive.",
                     "the launcher; run bin/stoker optimize");
 
+    /// `stoker pam-adopt`.
+    public static final Verb PAM_ADOPT =
+            new LauncherVerb(
+                    "pam-adopt",
+                    Group.TOOLS,
+                    "For pam_exec: admit an SSH login only into a job of its user on this node.",
+                    "the launcher; run bin/stoker pam-adopt");
+
     @Override
     public List<String> examples() {
         return List.of("stoker " + name);
@@ -42,6 +50,12 @@ public record LauncherVerb(String name, Group group, String summary, String need
                     spec,
                     "Optimize only the command line, for a machine without daemons.",
                     "--client");
+        } else if (this == PAM_ADOPT) {
+            Options.text(
+                    spec,
+                    "DIR",
+                    "The agent's directory. Default: dataDir of /etc/stoker/agent.yaml.",
+                    "--data-dir");
         }
     }
 
