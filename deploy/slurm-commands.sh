@@ -59,7 +59,7 @@ slurm_request() {
 
 # Whether a variable stays on this machine unless --export names it; as PassedOn.isSecret. usage: NAME VALUE
 slurm_withholds() {
-    [[ $1 = STOKER_* || $1 = BASH_FUNC_* ]] && return
+    [[ $1 = STOKER_* ]] && return
     case "_${1^^}_" in
         *SECRET* | *PASSWORD* | *PASSWD* | *PASSPHRASE* | *CREDENTIAL*) ;;
         *TOKEN* | *KEY*)
@@ -73,12 +73,16 @@ slurm_withholds() {
 
 # Sets $fields and $withheld. usage: slurm_fields WORD...
 slurm_fields() {
-    local all entry name key
+    local all entry name key mask
     read -r key </proc/sys/kernel/random/uuid && mapfile -d '' all </proc/$$/environ || return
     properties+=("-Dstoker.slurm.key=$key")
     fields=("${@/#/word=}" "key=$key" "zone=$zone" "directory=$(pwd -P)")
     [ -t 2 ] && fields+=(terminal=true)
     [ /dev/fd/1 -ef /dev/fd/2 ] && fields+=(merged=true)
+    if [[ $command = sbatch && ! -v SLURM_UMASK ]]; then
+        while read -r name mask && [ "$name" != Umask: ]; do :; done </proc/$$/status
+        [ "${mask:-0022}" = 0022 ] || fields+=("env=SLURM_UMASK=$mask")
+    fi
     for entry in "${all[@]}"; do
         name="${entry%%=*}"
         case "$command:$name" in

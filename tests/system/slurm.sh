@@ -3,9 +3,11 @@
 # usage: tests/system/slurm.sh [check | record | steps] [WORD]     record: rewrites the answers; steps: times 1,000 short steps on both
 #        tests/system/slurm.sh dump                                prints examples/traces/small-site.txt anew
 #        tests/system/slurm.sh sites check|record|stoker           the same for each folder of slurm/sites; stoker: after an import
+#        tests/system/slurm.sh check|record|stoker modules         the same with Environment Modules and Lmod
 # piece: calls 420s shared
 # piece: sites 330s shared sites check
 # piece: imports 300s shared sites stoker
+# piece: modules 50s shared stoker modules
 # only: calls tests/system/slurm docs/reference/slurm-commands.md
 # only: sites tests/system/slurm
 # downloads: slurmctld
@@ -24,6 +26,11 @@ require_test_host
 require munged /usr/sbin/mariadbd apt-get
 
 unpack_slurm
+if [[ ${2:-} = modules ]]; then
+  export MODULE_FILES=$STOKER_CACHE/modules
+  unpack_debian "$MODULE_FILES" environment-modules lmod {,lib}tcl8.6 lua5.3 lua-{posix,filesystem,json,term,lpeg}
+  [[ $1 != stoker ]] || .ci/build || exit
+fi
 if [[ ${1:-} = sites ]]; then
   [[ $2 != stoker ]] || .ci/build || exit
   status=0

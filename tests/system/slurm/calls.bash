@@ -7,6 +7,15 @@ submit() {
   J=$(sbatch --parsable "${@:2}" job.sh)
 }
 
+# Starts a module system, and loads the first of two versions of a module: modules FILE_BELOW_USR_SHARE
+modules() {
+  mkdir -p modules/tool
+  for version in 1 2; do printf '#%%Module\nsetenv TOOL %s\n' $version >modules/tool/$version; done
+  # shellcheck disable=SC1090 # A file of a Debian package.
+  . "/usr/share/$1"
+  module use "$PWD/modules" && module load tool/1
+}
+
 held() { submit : --hold "$@"; }
 
 # Repeats a command until it succeeds: await COMMAND...

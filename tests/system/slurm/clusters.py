@@ -26,6 +26,11 @@ class Site(Daemons):
             raise SystemExit(f"failure: {' '.join(argv)}: {done.stdout}{done.stderr}")
         return done.stdout if done.returncode == 0 else ""
 
+    def add_packages(self, *names: str) -> None:
+        """Lays the unpacked packages that these variables name over the test host's /usr."""
+        if folders := "".join(f"{os.environ[name]}/usr:" for name in names if name in os.environ):
+            self.run("mount", "-t", "overlay", "overlay", "-o", f"lowerdir={folders}/usr", "/usr")
+
     def wait_for_nodes(self) -> None:
         query = ("sinfo", "-h", "-t", "idle", "-o", "%N")
         self.await_start("n2", lambda: self.run(*query, check=False).strip() == "n[1-2]")
@@ -46,7 +51,7 @@ def slurm(work: Path, site: Path = SITE) -> Iterator[Variables]:
     """Needs a test host, whose /usr gets Slurm's files."""
     variables = base_variables(work) | {"SLURM_CONF": str(work / "site/slurm.conf")}
     with Site(work, variables) as daemons:
-        daemons.run("mount", "-t", "overlay", "overlay", "-o", f"lowerdir={os.environ['SLURM_FILES']}/usr:/usr", "/usr")
+        daemons.add_packages("SLURM_FILES", "MODULE_FILES")
         socket.sethostname("localhost")
         # Name lookups only return IPv4 addresses on a host that has another than 127.0.0.1.
         daemons.run("ip", "address", "add", "127.0.0.2/8", "dev", "lo")
@@ -128,6 +133,7 @@ def stoker(work: Path, site: Path = SITE) -> Iterator[Variables]:
     (work / "host/proc").mkdir()
     (work / "host/proc/meminfo").write_text(f"MemTotal: {16_000 << 10} kB\n")
     with Site(work, variables) as daemons:
+        daemons.add_packages("MODULE_FILES")
         copy_site(site, work)
         accounts = work / "site/accounts.cfg"
         accounts.write_text(accounts.read_text().replace("User - 'root'", f"User - '{user()}'"))

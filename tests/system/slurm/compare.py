@@ -5,7 +5,7 @@ usage: compare.py stoker [WORD]   Stoker gives Slurm's recorded answers, or the 
        compare.py record [WORD]   writes Slurm's answers into the files, and draws the random calls again
        compare.py steps           times 1,000 short steps under both
 
-A WORD `sites/NAME` starts that folder's configuration, and runs its calls.
+A WORD `sites/NAME` starts that folder's configuration, and runs its calls. The WORD `modules` runs modules.txt.
 
 In the files, a line `$ COMMAND` is a call, and the lines below it are Slurm's answer. A line `= KEY` follows where
 Stoker differs on purpose, with Stoker's answer below it. The manual's table of differences has a row for each key.
@@ -107,6 +107,8 @@ def compare(mode: str, word: str, work: Path) -> int:
         site, word = HERE / word, "."
         files = {site / "calls.txt": read(site / "calls.txt")}
         work.chmod(0o755)
+    if word == "modules":
+        files, word = {HERE / "modules.txt": read(HERE / "modules.txt")}, "."
     if mode == "record" and not word:
         known = {call.command: call for call in files[FILES[1]]}
         files[FILES[1]] = [known.get(draw(seed), Call(draw(seed))) for seed in range(RANDOM_CALLS)]

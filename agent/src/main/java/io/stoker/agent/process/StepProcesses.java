@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.launch.LongVariables;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.launch.ShellFragment;
@@ -195,14 +196,14 @@ public final class StepProcesses {
                         wrappers.enter()
                                 .apply(
                                         withFunctions(
-                                                "env",
                                                 part,
-                                                SetupCache.command(
-                                                        worker.directory(),
+                                                afterSetup(
+                                                        worker,
+                                                        part,
                                                         part.argv()
                                                                 .subList(2, part.argv().size())))));
             } else {
-                argv.addAll(withFunctions("/usr/bin/env", part, resolve(worker, user, part)));
+                argv.addAll(withFunctions(part, resolve(worker, user, part)));
             }
         } catch (Program.NotRunnable notRunnable) {
             throw new NotStarted(notRunnable.code(), notRunnable.message());
@@ -220,6 +221,7 @@ public final class StepProcesses {
                         .after(RankStarter.fragment(manner, part.tasks()))
                         .wrapped(wrappers.hold())
                         .after(ShellFragment.preparing("step", OPEN, part.output(), part.error()));
+        inside = CallerShell.withUmask(inside, environment);
         Map<String, String> outside = environment;
         if (user.isPresent() || !work.equals(part.directory())) {
             inside = inside.after(Handover.entering(work));
@@ -309,13 +311,13 @@ public final class StepProcesses {
             // Links and interpreters there can only be followed in the job's own mounts.
             return Stream.concat(
                             Stream.of("/usr/bin/env", "--"),
-                            SetupCache.command(worker.directory(), part.argv()).stream())
+                            afterSetup(worker, part, part.argv()).stream())
                     .toList();
         }
         TmpLink tmp = new TmpLink(worker.directory().path());
         List<String> argv = new ArrayList<>(part.argv());
         argv.set(0, tmp.outside(Path.of(argv.getFirst())).toString());
-        argv = SetupCache.command(worker.directory(), argv);
+        argv = afterSetup(worker, part, argv);
         String searchPath =
                 Stream.of(part.environment().getOrDefault("PATH", "").split(":"))
                         .map(folder -> tmp.outside(Path.of(folder)).toString())
@@ -323,16 +325,15 @@ public final class StepProcesses {
         return Program.resolve(user, argv, part.directory(), searchPath);
     }
 
-    /// The wrappers' shell drops bash's exported functions, whose names are not its own.
-    private static List<String> withFunctions(String env, Part part, List<String> argv) {
-        List<String> functions =
-                part.environment().entrySet().stream()
-                        .filter(variable -> variable.getKey().startsWith("BASH_FUNC_"))
-                        .map(variable -> variable.getKey() + "=" + variable.getValue())
-                        .toList();
-        return functions.isEmpty()
-                ? argv
-                : Stream.of(List.of(env), functions, argv).flatMap(List::stream).toList();
+    /// The shell of `setup` would drop the functions.
+    private static List<String> afterSetup(LiveWorker worker, Part part, List<String> argv) {
+        return SetupCache.isUsed(worker.directory())
+                ? SetupCache.command(worker.directory(), withFunctions(part, argv))
+                : argv;
+    }
+
+    private static List<String> withFunctions(Part part, List<String> argv) {
+        return CallerShell.withFunctions(WorkerCommand.of(argv), part.environment()).words();
     }
 
     /// {@return how a part stands}

@@ -5,6 +5,7 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.WorkerOutputs;
+import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.launch.ShellFragment;
 import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
@@ -193,11 +194,12 @@ public final class WorkerAccess {
                                     engine,
                                     enginePid(worker),
                                     terminal,
-                                    argv.isEmpty() ? entering("", argv).words() : argv));
+                                    argv.isEmpty() ? entering("", argv, Map.of()).words() : argv));
             return new Command(words, environment, Path.of("/"));
         }
+        Map<String, String> job = Handover.unpacked(environment);
         WorkerCommand inside =
-                entering(terminal.orElse(""), argv)
+                CallerShell.withUmask(entering(terminal.orElse(""), argv, job), job)
                         .wrapped(all -> containers.besideScript(directory, all));
         // The shim's environment is in the form that Handover unpacks, where the job has another
         // user.
@@ -208,8 +210,10 @@ public final class WorkerAccess {
                 words, Handover.adding(environment, Promotion.changes(directory)), Path.of("/"));
     }
 
-    private static WorkerCommand entering(String terminal, List<String> argv) {
-        return WorkerCommand.of(argv).after(ShellFragment.preparing("exec", ENTER, terminal));
+    private static WorkerCommand entering(
+            String terminal, List<String> argv, Map<String, String> variables) {
+        return CallerShell.withFunctions(WorkerCommand.of(argv), variables)
+                .after(ShellFragment.preparing("exec", ENTER, terminal));
     }
 
     private static Optional<ProcessStat> childOf(long pid, List<ProcessStat> all) {

@@ -140,6 +140,10 @@ public final class SetupCache {
                 .orElse(argv);
     }
 
+    public static boolean isUsed(WorkerDirectory worker) {
+        return entry(worker).isPresent();
+    }
+
     /// Puts the programs that a worker's `setup` installs on its `PATH`, after the agent's own.
     public static void addToPath(WorkerDirectory worker, Map<String, String> variables) {
         entry(worker)

@@ -3,6 +3,7 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.Umask;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,6 +55,7 @@ record Ask(
                 environment.put(one.substring(0, equals), one.substring(equals + 1));
             }
         }
+        environment.computeIfPresent(Umask.VARIABLE, (_, line) -> line.strip());
         List<String> words = parts(files, folder.resolve("words"));
         if (words.isEmpty()) {
             throw new Misuse("words: expected the name of a command, found nothing");

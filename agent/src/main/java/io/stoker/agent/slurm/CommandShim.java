@@ -37,13 +37,14 @@ final class CommandShim {
               echo "$name: expected STOKER_ASKS to name a folder; run it inside a job with launcher: batch" >&2
               exit 1
             fi
-            umask 077
             ask=$STOKER_ASKS/$$
             rm -rf "$ask/words" "$ask" "$ask.new"
-            mkdir "$ask.new" && mkfifo "$ask.new/answer" || exit 1
+            mkdir -m 700 "$ask.new" || exit 1
+            { printf SLURM_UMASK=; umask; printf '\\0'; cat /proc/$$/environ; } > "$ask.new/environment"
+            umask 077
+            mkfifo "$ask.new/answer" || exit 1
             exec 3<>"$ask.new/answer"
             printf '%s\\0' "$name" "$@" > "$ask.new/words"
-            cat /proc/$$/environ > "$ask.new/environment"
             pwd > "$ask.new/directory"
             [ ! -t 2 ] || : > "$ask.new/terminal"
             [ ! /proc/$$/fd/1 -ef /proc/$$/fd/2 ] || : > "$ask.new/merged"

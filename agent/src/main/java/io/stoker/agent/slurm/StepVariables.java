@@ -7,6 +7,7 @@ import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.StepStart;
 import io.stoker.spec.sbatch.ExportList;
+import io.stoker.spec.sbatch.ShellFunctions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -121,6 +122,11 @@ final class StepVariables {
     static SortedMap<String, String> onWorker(
             StepStart part, Map<String, String> own, Optional<List<String>> devices, String tools) {
         SortedMap<String, String> all = received(part);
+        String functions = ShellFunctions.of(all).text();
+        // Without any, `sh` may have dropped them, and those of the submission stay.
+        if (!functions.isEmpty()) {
+            all.put(ShellFunctions.VARIABLE, functions);
+        }
         // The script's own temporary folder is on its node; one that it chose is for the tasks too.
         all.remove("TMPDIR", all.getOrDefault("STOKER_TMPDIR", ""));
         own.forEach((name, value) -> {
@@ -152,7 +158,7 @@ final class StepVariables {
     }
 
     private static boolean ofWorker(String name) {
-        return name.startsWith("STOKER_")
+        return name.startsWith("STOKER_") && !name.equals(ShellFunctions.VARIABLE)
                 || name.startsWith("CUDA_MPS_")
                 || name.startsWith("SLURM_") && name.endsWith("_NODELIST_FILE")
                 || name.equals("CUDA_VISIBLE_DEVICES")

@@ -3,6 +3,7 @@ package io.stoker.agent.start;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.RootlessContainer;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.BatchContainers.Wrappers;
 import io.stoker.agent.sandbox.ContainerFolders;
@@ -70,6 +71,10 @@ final class ContainerSteps {
                             launch.user,
                             launch.variables,
                             launch.work);
+            // The shells of a container and of `setup` would drop the functions.
+            if (wrappers != Wrappers.NONE || SetupCache.isUsed(launch.directory)) {
+                launch.command = CallerShell.withFunctions(launch.command, launch.variables);
+            }
             // Where only steps have containers, the first step runs `setup` in its own.
             if (wrappers != Wrappers.NONE || !JobFeature.SCRIPT_CONTAINER.usedBy(launch.job())) {
                 launch.command =

@@ -111,6 +111,10 @@ final class Launch {
         return job().launch().launcher() == LaunchRules.Launcher.BATCH;
     }
 
+    boolean hasShell() {
+        return image.map(Image::hasShell).orElse(true);
+    }
+
     int place() {
         return order.gang().placeOf(order.allocation().rank());
     }

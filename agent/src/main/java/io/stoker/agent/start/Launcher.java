@@ -78,6 +78,7 @@ public final class Launcher {
                 new ProgramSteps.Executable(node.directories()),
                 new ProgramSteps.Ranks(),
                 new ProgramSteps.Output(node.environment().nodeName()),
+                new ProgramSteps.Umask(),
                 new ContainerSteps.Folders(node),
                 new ResourceSteps.ControlGroups(node));
     }

@@ -1,8 +1,8 @@
 package io.stoker.agent.start;
 
-import io.stoker.agent.container.Image;
 import io.stoker.agent.files.WrittenFiles;
 import io.stoker.agent.launch.BatchScript;
+import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.launch.WorkerCommand;
@@ -140,7 +140,8 @@ final class ProgramSteps {
             }
             launch.executable = argv.getFirst();
             launch.command = WorkerCommand.of(argv);
-            if (launch.image.map(Image::hasShell).orElse(true)) {
+            if (launch.hasShell()) {
+                launch.command = CallerShell.withFunctions(launch.command, launch.variables);
                 launch.command = launch.command.after(new StartMarker(launch.directory).set());
             }
             if (launch.isBatch() && launch.place() == 0) {
@@ -199,6 +200,21 @@ final class ProgramSteps {
                 launch.probe(file);
             }
             MemoryKillNote.copyTo(launch.directory, files.getLast());
+        }
+    }
+
+    /// Runs in front of [Output], whose file gets the mode too.
+    record Umask() implements LaunchStep {
+        @Override
+        public String name() {
+            return "its umask";
+        }
+
+        @Override
+        public void setUp(Launch launch) {
+            if (launch.isBatch() && launch.hasShell()) {
+                launch.command = CallerShell.withUmask(launch.command, launch.variables);
+            }
         }
     }
 

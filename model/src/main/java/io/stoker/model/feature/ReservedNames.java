@@ -93,11 +93,13 @@ public final class ReservedNames {
                 JobFiles.GIT_COMMIT,
                 JobFiles.GIT_DIRTY,
                 PolicySpec.PRIVATE_SHM_VARIABLE,
+                "STOKER_FUNCTIONS",
                 "STOKER_GPU_NAME",
                 "STOKER_MPI_DEFAULT",
                 "STOKER_RENDEZVOUS",
                 "STOKER_WEBHOOK_KEY",
-                "SLURM_SUBMIT_DIR");
+                "SLURM_SUBMIT_DIR",
+                "SLURM_UMASK");
     }
 
     private static void put(Map<String, Setter> table, Setter setter, JobFeature feature) {

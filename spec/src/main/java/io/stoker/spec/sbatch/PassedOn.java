@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Which of its submitter's variables a job gets, as `--export` says: all of them, unless it says
 /// otherwise.
@@ -17,12 +15,10 @@ import java.util.stream.Stream;
 ///
 /// @param variables by name
 /// @param secrets names of those that were held back
-/// @param functions names of exported functions of the shell, which no job can get; none where
-///   `BASH_ENV` names the file that defines them
+/// @param functions those that its shell exports
 public record PassedOn(
-        SortedMap<String, String> variables, List<String> secrets, List<String> functions) {
+        SortedMap<String, String> variables, List<String> secrets, ShellFunctions functions) {
 
-    private static final Pattern FUNCTION = Pattern.compile("BASH_FUNC_(.+)(%%|\\(\\))");
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final Pattern SECRET =
             Pattern.compile("(?i).*(SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL).*");
@@ -58,11 +54,7 @@ public record PassedOn(
         SortedMap<String, String> variables = new TreeMap<>();
         ExportList asked = ExportList.of(export, environment);
         List<String> secrets = new ArrayList<>();
-        List<String> functions = List.of();
         if (asked.all()) {
-            if (!environment.containsKey("BASH_ENV")) {
-                functions = environment.keySet().stream().flatMap(PassedOn::function).toList();
-            }
             boolean inJob =
                     environment.containsKey("SLURM_JOB_ID")
                             || environment.containsKey("STOKER_JOB_ID");
@@ -84,7 +76,8 @@ public record PassedOn(
                     });
         }
         variables.putAll(asked.named());
-        return new PassedOn(variables, secrets, functions);
+        return new PassedOn(
+                variables, secrets, ShellFunctions.of(asked.all() ? environment : Map.of()));
     }
 
     public static boolean isSecret(String name, String value) {
@@ -92,11 +85,5 @@ public record PassedOn(
                 || KEY.matcher(name).matches()
                         && !TEXT_TOKEN.matcher(name).matches()
                         && !SETTING.matcher(value).matches();
-    }
-
-    /// {@return the name of the function that `BASH_FUNC_module%%` holds}
-    private static Stream<String> function(String variable) {
-        Matcher matcher = FUNCTION.matcher(variable);
-        return matcher.matches() ? Stream.of(matcher.group(1)) : Stream.of();
     }
 }

@@ -340,6 +340,11 @@ public final class SlurmScript {
         PassedOn passed = PassedOn.of(all.text("export").orElse("ALL"), submission.environment());
         Map<String, String> variables = new TreeMap<>(passed.variables());
         variables.putAll(OptionVariables.of(all, submission.directory()));
+        Umask.in(submission.environment()).ifPresent(mask -> variables.put(Umask.VARIABLE, mask));
+        ShellFunctions functions = passed.functions();
+        if (!functions.text().isEmpty()) {
+            variables.put(ShellFunctions.VARIABLE, functions.text());
+        }
         variables.forEach((name, value) -> {
             if (!all.job().has("env", name)) {
                 all.job().put("", JobTree.text(value), "env", name);
@@ -351,8 +356,9 @@ public final class SlurmScript {
                     passed.secrets(),
                     "others can read a job's variables; --export=ALL,%s".formatted(names));
         }
-        if (!passed.functions().isEmpty()) {
-            stays(passed.functions(), "functions of your shell; define them in the script");
+        // Lmod's `BASH_ENV` defines its functions again.
+        if (!functions.leftOut().isEmpty() && !variables.containsKey("BASH_ENV")) {
+            stays(functions.leftOut(), "functions of your shell; define them in the script");
         }
     }
 

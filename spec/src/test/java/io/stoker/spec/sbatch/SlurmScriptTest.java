@@ -196,6 +196,9 @@ class SlurmScriptTest {
                         .variable("SLURM_JOB_ID", "7")
                         .variable("RANK", "3")
                         .variable("BASH_FUNC_module%%", "() { :; }")
+                        .variable("BASH_FUNC_older%%", "(withheld by the client)")
+                        .variable("BASH_FUNC_get_password%%", "() { echo hidden; }")
+                        .variable("BASH_FUNC_long%%", "() { : %s; }".formatted("x".repeat(130_000)))
                         .variable("SSH_TTY", "/dev/pts/1");
 
         SlurmScript.Job job = ana.job(Scripts.with("-N1"));
@@ -203,6 +206,9 @@ class SlurmScriptTest {
         assertThat(Scripts.flat(job.file()))
                 .containsEntry("env.CONDA_PREFIX", "/opt/env")
                 .containsEntry("env.TOKENIZERS_PARALLELISM", "true")
+                .containsEntry(
+                        "env.STOKER_FUNCTIONS",
+                        "builtin eval 'function module () { :; }' && builtin export -f module\n")
                 .doesNotContainKeys("env.HF_TOKEN", "env.SLURM_JOB_ID", "env.RANK", "env.SSH_TTY");
         assertThat(job.notes())
                 .filteredOn(note -> note.origin().equals("environment"))
@@ -212,7 +218,7 @@ class SlurmScriptTest {
                                 "HF_TOKEN",
                                 "not passed on: others can read a job's variables; --export=ALL,HF_TOKEN"),
                         tuple(
-                                "module",
+                                "get_password, long, older",
                                 "not passed on: functions of your shell; define them in the script"));
         assertThat(ana.file(Scripts.with("--export=ALL,HF_TOKEN")))
                 .containsEntry("env.HF_TOKEN", "hf_abc");

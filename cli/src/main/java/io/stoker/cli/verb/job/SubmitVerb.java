@@ -30,6 +30,7 @@ import io.stoker.model.reason.Plural;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.sbatch.Umask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -247,7 +248,7 @@ public final class SubmitVerb extends NamedVerb {
                             all,
                             List.of(),
                             "",
-                            session.platform().exportable(session.environment()),
+                            Umask.addOwn(session.platform().exportable(session.environment())),
                             session.workingDirectory(),
                             arguments.has("--lenient"));
             return JobRequest.ofScript(script, file.name(), arguments, session);

@@ -19,6 +19,7 @@ import io.stoker.spec.sbatch.CommandLine;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.PassedOn;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.sbatch.Umask;
 import io.stoker.spec.slurm.SlurmOptions;
 import io.stoker.spec.slurm.SlurmWire;
 import io.stoker.spec.text.TextInput;
@@ -58,12 +59,12 @@ final class ControllerCall {
         add("terminal", session.terminal().errInteractive());
         add("merged", session.properties().containsKey("stoker.slurm.merged"));
         add("key", session.properties().getOrDefault("stoker.slurm.key", ServerClient.newKey()));
-        session.environment()
+        Umask.addOwn(session.environment())
                 .forEach((variable, value) -> {
                     if (name.equals("sbatch") || SlurmOptions.reads(name, variable)) {
                         boolean stays =
                                 PassedOn.isSecret(variable, value)
-                                        || variable.matches("(STOKER|BASH_FUNC)_.*");
+                                        || variable.startsWith("STOKER_");
                         add("env", variable + "=" + (stays ? SlurmWire.WITHHELD : value));
                     }
                 });
@@ -230,7 +231,7 @@ final class ControllerCall {
                                 behind.stream().skip(1).toList(),
                                 words.subList(0, words.size() - behind.size()),
                                 SlurmScript.USUAL_OUTPUT,
-                                session.environment(),
+                                Umask.addOwn(session.environment()),
                                 session.workingDirectory(),
                                 false);
         ScriptNotes.tell(job, script().name(), notes());

@@ -21,6 +21,7 @@ import io.stoker.spec.sbatch.SbatchOption;
 import io.stoker.spec.sbatch.SbatchOptions;
 import io.stoker.spec.sbatch.SlurmScript;
 import io.stoker.spec.sbatch.SrunOptions;
+import io.stoker.spec.sbatch.Umask;
 import io.stoker.spec.slurm.SlurmOptions;
 import io.stoker.spec.slurm.SlurmText;
 import io.stoker.spec.text.ShellText;
@@ -192,7 +193,7 @@ final class SlurmProgram {
                                 List.of(),
                                 options,
                                 "",
-                                session.environment(),
+                                Umask.addOwn(session.environment()),
                                 session.workingDirectory(),
                                 false);
         StokerClient client = Servers.client(arguments, session);
@@ -245,7 +246,7 @@ final class SlurmProgram {
                                 List.of(),
                                 options,
                                 "",
-                                session.environment(),
+                                Umask.addOwn(session.environment()),
                                 session.workingDirectory(),
                                 false);
         return RunVerb.attach(
