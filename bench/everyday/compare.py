@@ -26,7 +26,7 @@ ROWS = {
     "run": "run `true` and wait, ms",
     "srun": "`srun true`, ms",
     "start": "submission until the process starts, ms",
-    "upload": "unchanged upload of {megabytes} MB, ms",
+    "upload": "unchanged upload of {megabytes} MiB, ms",
     "submit": "submit, ms",
     "jobs": "list {tasks:,} waiting jobs, ms",
 }

@@ -1,5 +1,7 @@
 package io.stoker.dist.verb.admin;
 
+import io.stoker.agent.os.IdleHeap;
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -75,6 +77,7 @@ public final class AgentVerb extends NamedVerb {
         }
         LocalController.of(settings, arguments, session).ifPresent(local -> local.admit(settings));
         AgentProcess agent = AgentProcess.start(settings, arguments.text("--join"));
+        IdleHeap.watchThisProcess();
         session.out().println(agent.offers());
         session.out().println("  controller  " + agent.controller());
         session.out().println("  data        " + settings.dataDirectory().resolve("agent"));
