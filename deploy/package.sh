@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Packs a build and a Java runtime into an archive and, where dpkg-deb exists, a Debian package.
+# Packs a build and a Java runtime into an archive and, where their tools exist, a Debian package and an RPM.
 # Also writes the Python wheel and the portable client. Prints their paths.
 # usage: deploy/package.sh BUILD JDK      (`./stoker package` builds first, and calls this)
 set -euo pipefail
@@ -59,31 +59,36 @@ echo "$dist/$archive"
 wheel=$(python/wheel.sh "$version" "$jdk" "$dist")
 client=$(deploy/client/package.sh "$version" "$build" "$jdk" "$dist")
 
-if ! command -v dpkg-deb >/dev/null; then
-    echo "stoker: no Debian package, because there is no dpkg-deb" >&2
-    echo "$wheel"
-    echo "$client"
-    exit 0
-fi
-deb="$work/deb"
-mkdir -p "$deb"/{DEBIAN,opt,usr/bin,lib/systemd/system,etc/stoker}
+root="$work/root"
+mkdir -p "$root"/{opt,usr/bin,lib/systemd/system,etc/stoker}
 # dpkg deletes the old version's files while its daemons still run. So postinst links `package` into `builds`.
 mv "$tree/builds/$id" "$tree/package"
 echo "$id" >"$tree/package/id"
 rm "$tree/current"
-mv "$tree"/systemd/* "$deb/lib/systemd/system/"
-mv "$tree"/config/* "$deb/etc/stoker/"
+mv "$tree"/systemd/* "$root/lib/systemd/system/"
+mv "$tree"/config/* "$root/etc/stoker/"
 rmdir "$tree"/{systemd,config}
-mv "$tree" "$deb/opt/stoker"
-ln -s /opt/stoker/bin/stoker "$deb/usr/bin/stoker"
-install -m 755 deploy/debian/{postinst,prerm,postrm} "$deb/DEBIAN/"
-printf '/etc/stoker/%s.yaml\n' controller agent gateway >"$deb/DEBIAN/conffiles"
-architecture="$(dpkg --print-architecture)"
-sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$deb" | cut -f1)/" \
-    deploy/debian/control >"$deb/DEBIAN/control"
-package="stoker_${version}_$architecture.deb"
-dpkg-deb --root-owner-group -Zgzip -z1 --build "$deb" "$work/$package" >/dev/null
-mv "$work/$package" "$dist/"
-echo "$dist/$package"
+mv "$tree" "$root/opt/stoker"
+ln -s /opt/stoker/bin/stoker "$root/usr/bin/stoker"
+
+if command -v dpkg-deb >/dev/null; then
+    mkdir "$root/DEBIAN"
+    install -m 755 deploy/debian/{postinst,prerm,postrm} "$root/DEBIAN/"
+    printf '/etc/stoker/%s.yaml\n' controller agent gateway >"$root/DEBIAN/conffiles"
+    architecture="$(dpkg --print-architecture)"
+    sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$architecture/; s/@SIZE@/$(du -sk "$root" | cut -f1)/" \
+        deploy/debian/control >"$root/DEBIAN/control"
+    package="stoker_${version}_$architecture.deb"
+    dpkg-deb --root-owner-group -Zgzip -z1 --build "$root" "$work/$package" >/dev/null
+    mv "$work/$package" "$dist/"
+    echo "$dist/$package"
+else
+    echo "stoker: no Debian package, because there is no dpkg-deb" >&2
+fi
+if command -v rpmbuild >/dev/null; then
+    deploy/rpm/package.sh "$version" "$root" "$dist"
+else
+    echo "stoker: no RPM, because there is no rpmbuild (package rpm-build, or rpm on Debian)" >&2
+fi
 echo "$wheel"
 echo "$client"

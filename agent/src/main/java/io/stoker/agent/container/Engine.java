@@ -28,7 +28,8 @@ public record Engine(Optional<Path> program, String missing) {
                 NAMES.stream().flatMap(name -> program(name, searchPath).stream()).findFirst();
         if (program.isEmpty()) {
             return new Engine(
-                    program, "there is no runc or crun on this node; apt-get install runc");
+                    program,
+                    "there is no runc or crun on this node; install the packages runc and podman");
         }
         if (!root()) {
             return new Engine(program, "containers need an agent that runs as root");
@@ -37,7 +38,7 @@ public record Engine(Optional<Path> program, String missing) {
             if (program(helper, searchPath).isEmpty()) {
                 return new Engine(
                         program,
-                        "there is no %s on this node; apt-get install util-linux mount"
+                        "there is no %s on this node; install the packages util-linux and, on Debian, mount"
                                 .formatted(helper));
             }
         }
@@ -47,6 +48,17 @@ public record Engine(Optional<Path> program, String missing) {
     /// {@return whether this node can run containers}
     public boolean works() {
         return missing.isEmpty();
+    }
+
+    /// {@return what to install where only root file systems can be images; empty with podman}
+    public static Optional<String> withoutPodman(String searchPath) {
+        if (program("podman", searchPath).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                program("docker", searchPath).isPresent()
+                        ? "Stoker does not use Docker or its images; install the package podman beside it"
+                        : "install the package podman");
     }
 
     /// {@return a program's file}

@@ -59,13 +59,14 @@ public record Image(Path root, SortedMap<String, String> environment) {
         Optional<Path> podman = Engine.program("podman", searchPath);
         if (podman.isEmpty()) {
             throw new Missing(
-                    "image: found no '%s' in %s, and no podman on this node; %s"
+                    "image: found no '%s' in %s, and no podman on this node; %s, or %s"
                             .formatted(
                                     name,
                                     images,
+                                    Engine.withoutPodman(searchPath).orElse(""),
                                     offeredOnly
-                                            ? "name one that is there, or ask an administrator to add it"
-                                            : "unpack a root file system there, or give its path"));
+                                            ? "name an image that is there"
+                                            : "give the path of a root file system"));
         }
         Said mounted = say(List.of(podman.get().toString(), "image", "mount", "--", name));
         Path root = Path.of(mounted.text().strip().lines().findFirst().orElse(""));

@@ -140,7 +140,16 @@ final class IsolationChecks {
     }
 
     private Check containers() {
-        Engine engine = Engine.find(session.environment().getOrDefault("PATH", ""));
+        String searchPath = session.environment().getOrDefault("PATH", "");
+        Engine engine = Engine.find(searchPath);
+        if (engine.works()
+                && Engine.withoutPodman(searchPath).orElse(null) instanceof String remedy) {
+            return Check.note(
+                    "containers",
+                    engine.program().orElseThrow()
+                            + " runs jobs with `image`, but only those in nodeImages",
+                    remedy);
+        }
         return engine.works()
                 ? Check.ok("containers", engine.program().orElseThrow() + " runs jobs with `image`")
                 : Check.note("containers", "jobs with `image` cannot run here", engine.missing());
