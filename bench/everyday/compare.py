@@ -114,7 +114,7 @@ class Measurement:
         for number in range(25 * self.sizes.megabytes):
             file = self.system.home / f"code/{number // 50}/{number}"
             file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_bytes(os.urandom(40_000))
+            file.write_bytes(os.urandom((1 << 20) // 25))
         os.sync()
         # The job waits, so that no node unpacks the folder meanwhile.
         command = self.system.submit(["true"], "--upload", "code", "--begin", "+1h")
