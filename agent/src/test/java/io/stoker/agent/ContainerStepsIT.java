@@ -101,7 +101,7 @@ class ContainerStepsIT {
                         Map.of("A", "job", "B", "job"),
                         top + "/own",
                         0,
-                        ZoneOffset.UTC,
+                        () -> ZoneOffset.UTC,
                         false);
         var script = (SlurmScript.Job) SlurmScript.read(submission);
         var defaults = new JobFile.Defaults(0, "ana");

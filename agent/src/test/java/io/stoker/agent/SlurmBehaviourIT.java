@@ -71,7 +71,7 @@ class SlurmBehaviourIT {
                         Map.of("dir", "d", "log", "l"),
                         work.toString(),
                         0,
-                        ZoneOffset.UTC,
+                        () -> ZoneOffset.UTC,
                         false);
         var script = (SlurmScript.Job) SlurmScript.read(submission);
         var defaults = new JobFile.Defaults(0, "ana");

@@ -111,7 +111,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
                         question.environment(),
                         question.directory(),
                         controller.now(),
-                        style.zone(),
+                        style::zone,
                         false);
         return switch (SlurmScript.read(submission)) {
             case SlurmScript.Job job -> job;

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 ///
 /// @param now epoch milliseconds that times count from
 /// @param zone whose clocks are meant
-record ScriptRules(Translation all, long now, ZoneId zone) {
+record ScriptRules(Translation all, long now, Supplier<ZoneId> zone) {
 
     /// What Slurm's documentation gives as the wait for the switches one wants.
     private static final long SWITCH_WAIT_SECONDS = 300;
@@ -189,7 +190,7 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
     private void point(String name) {
         Optional<GivenOption> option = all.option(name);
         if (option.isPresent()) {
-            OptionalLong at = SlurmTimes.at(option.get().value(), now, zone);
+            OptionalLong at = SlurmTimes.at(option.get().value(), now, zone.get());
             if (at.isEmpty()) {
                 all.wrong(option.get(), SlurmTimes.POINT);
             } else {

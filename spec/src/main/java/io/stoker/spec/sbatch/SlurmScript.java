@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Reads a script that was written for `sbatch`, with its options, as a job file.
@@ -61,7 +62,7 @@ public final class SlurmScript {
     /// @param environment of whoever submits
     /// @param directory where it is submitted
     /// @param now epoch milliseconds that times count from
-    /// @param zone whose clocks are meant
+    /// @param zone whose clocks are meant; Java searches every jar before it gives the first zone
     /// @param lenient whether what is not known or not supported is left out
     public record Submission(
             String text,
@@ -72,7 +73,7 @@ public final class SlurmScript {
             Map<String, String> environment,
             String directory,
             long now,
-            ZoneId zone,
+            Supplier<ZoneId> zone,
             boolean lenient) {}
 
     /// What came of a script.

@@ -60,7 +60,7 @@ final class Scripts {
                         environment,
                         "/home/ana",
                         NOW,
-                        ZoneOffset.UTC,
+                        () -> ZoneOffset.UTC,
                         lenient));
     }
 

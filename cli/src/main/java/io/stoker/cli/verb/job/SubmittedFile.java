@@ -76,7 +76,7 @@ public record SubmittedFile(String name, String text) {
                                 environment,
                                 NodePaths.of(directory),
                                 System.currentTimeMillis(),
-                                ZoneId.systemDefault(),
+                                ZoneId::systemDefault,
                                 lenient));
         return switch (result) {
             case SlurmScript.Job job -> job;

@@ -292,7 +292,7 @@ class DecodersFuzzTest {
                                                 Map.of(),
                                                 "/home/ana",
                                                 DEFAULTS.now(),
-                                                ZoneOffset.UTC,
+                                                () -> ZoneOffset.UTC,
                                                 false))));
         holds(
                 List.of(
