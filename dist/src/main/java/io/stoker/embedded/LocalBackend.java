@@ -17,6 +17,7 @@ import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.dist.assembly.DataDirectory;
 import io.stoker.model.JobState;
+import io.stoker.model.edge.NativeLibraries;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import java.io.IOException;
@@ -88,6 +89,7 @@ final class LocalBackend implements Backend {
                 temporary = Optional.of(Files.createTempDirectory("stoker-"));
                 settings = settings.with(Setting.DATA_DIR, temporary.get().toString(), ORIGIN);
             }
+            NativeLibraries.prepare(settings.dataDirectory());
             return new LocalBackend(
                     ClusterProcess.start(
                             new ClusterPlan(

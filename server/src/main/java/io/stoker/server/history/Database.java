@@ -1,5 +1,7 @@
 package io.stoker.server.history;
 
+import io.stoker.model.edge.FileTree;
+import io.stoker.model.edge.NativeLibraries;
 import io.stoker.spec.document.DatabaseUrls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.CoreErrorCode;
@@ -220,13 +221,14 @@ final class Database {
             if (System.getProperty(NATIVE_DIRECTORY) != null) {
                 return;
             }
-            Path folder = Files.createDirectories(config.directory().resolve("native"));
-            try (Stream<Path> old = Files.list(folder)) {
-                for (Path file : old.toList()) {
-                    Files.deleteIfExists(file);
-                }
+            Path folder = config.directory().resolve("native");
+            if (Files.exists(folder)) {
+                FileTree.delete(folder);
             }
-            System.setProperty(NATIVE_DIRECTORY, folder.toString());
+            Files.createDirectories(folder);
+            Path usable = NativeLibraries.folder(folder).orElse(folder);
+            Path unpacked = Files.createTempDirectory(usable, "stoker-sqlite");
+            System.setProperty(NATIVE_DIRECTORY, unpacked.toString());
             try {
                 SQLiteJDBCLoader.initialize();
             } catch (Exception failed) {
@@ -235,6 +237,8 @@ final class Database {
                         "SQLite's library cannot be loaded from %s; the disk must have room and allow execution"
                                 .formatted(folder),
                         failed);
+            } finally {
+                FileTree.delete(unpacked);
             }
         }
     }

@@ -6,9 +6,10 @@ import io.stoker.cli.core.Session;
 import io.stoker.dist.assembly.DataDirectory;
 import io.stoker.dist.logging.Logging;
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.edge.NativeLibraries;
 import java.nio.file.Path;
 
-/// Starts a process's log, and its record of clock steps.
+/// Starts a process's log and its record of clock steps, and finds a place for its native code.
 public final class ProcessLog {
     private ProcessLog() {}
 
@@ -20,6 +21,7 @@ public final class ProcessLog {
         } else {
             DataDirectory.require(settings.dataDirectory());
         }
+        NativeLibraries.prepare(settings.dataDirectory());
         String named = settings.text(Setting.LOG_FILE);
         Path file =
                 named.isEmpty()

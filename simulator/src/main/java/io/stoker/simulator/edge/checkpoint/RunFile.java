@@ -10,6 +10,7 @@ import io.stoker.control.Brain;
 import io.stoker.model.Command;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.FileTree;
+import io.stoker.model.edge.NativeLibraries;
 import io.stoker.scheduler.Planner;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,6 +27,9 @@ import java.util.zip.CRC32C;
 /// A run in a file. A new one replaces the old one in one step, so that there is a whole one at any
 /// moment.
 public final class RunFile {
+    static {
+        NativeLibraries.prepare();
+    }
 
     /// Each full buffer becomes a frame of its own.
     private static final int BUFFER_BYTES = 1 << 22;

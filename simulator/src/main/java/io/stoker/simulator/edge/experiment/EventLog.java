@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.experiment;
 
 import com.github.luben.zstd.ZstdOutputStream;
 import io.stoker.model.Event;
+import io.stoker.model.edge.NativeLibraries;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.simulator.shell.Observer;
 import java.io.BufferedWriter;
@@ -17,6 +18,9 @@ import java.nio.file.StandardOpenOption;
 /// All facts of a run, a line each, compressed: seconds since the start, a tab, the event. Read it
 /// with `zstd -dc events.log.zst | less`.
 final class EventLog implements Observer, AutoCloseable {
+    static {
+        NativeLibraries.prepare();
+    }
 
     private final Writer out;
     private final FileChannel channel;

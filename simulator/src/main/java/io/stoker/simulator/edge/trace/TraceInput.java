@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.trace;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.stoker.model.edge.NativeLibraries;
 import io.stoker.simulator.edge.table.Header;
 import io.stoker.spec.text.LineLimit;
 import io.stoker.spec.text.TextInput;
@@ -41,10 +42,14 @@ public final class TraceInput {
             throw new IOException(
                     "expected text, gzip or zstd, found xz, bzip2, zip, lz4 or a systemd journal; unpack or export it first");
         }
+        boolean zstd = magic.equals("28b52ffd");
+        if (zstd) {
+            NativeLibraries.prepare();
+        }
         return TextInput.reader(
                 magic.startsWith("1f8b")
                         ? new GZIPInputStream(bytes, 1 << 16)
-                        : magic.equals("28b52ffd") ? new ZstdInputStream(bytes) : bytes);
+                        : zstd ? new ZstdInputStream(bytes) : bytes);
     }
 
     /// {@return the first lines of a file, without reading a line of any length}
