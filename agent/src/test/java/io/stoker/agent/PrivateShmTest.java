@@ -108,6 +108,59 @@ class PrivateShmTest {
     }
 
     @Test
+    void eachAttemptHasAFileSystemOfItsOwnThatLogindDoesNotWalk() throws IOException {
+        Path files = startWriter();
+        String device = Files.getAttribute(files, "unix:dev").toString();
+        JobSpec asking = job("true", "stat -c %d /dev/shm");
+
+        assertThat(files.toRealPath().startsWith(ShmFolder.NODE.toRealPath())).isFalse();
+        assertThat(run(1, 1, asking)).isEqualTo(device);
+        assertThat(
+                        List.of(
+                                device,
+                                run(2, 0, asking),
+                                run(3, 0, job("false", "stat -c %d /dev/shm"))))
+                .doesNotHaveDuplicates();
+        assertThat(files.toFile().getTotalSpace()).isEqualTo(staged.toFile().getTotalSpace());
+    }
+
+    @Test
+    void theLastWorkerRemovesTheMountFromOtherJobsToo() throws IOException {
+        Path files = startWriter();
+        Path gone = directory.resolve("gone");
+        String count = "grep -c %s /proc/self/mountinfo;".formatted(files);
+        String pause = "until [ -e %s ]; do sleep 0.05; done;".formatted(gone);
+        start(2, 1, job("true", count + pause + count + "true"));
+        TestWaits.await().until(() -> controller.log(2, 1, 1).contains("1"));
+
+        controller.stop(1, 1, 0, Cause.CANCELLED, 100);
+        controller.awaitExited(1, 1, 0);
+        Files.createFile(gone);
+
+        controller.awaitExited(2, 1, 1);
+        assertThat(controller.log(2, 1, 1).lines()).containsExactly("1", "0");
+    }
+
+    @Test
+    void anAttemptKeepsTheFolderThatRelease040Made() throws IOException {
+        String attempt = staged.getFileName().toString();
+        Path top = ShmFolder.NODE.resolve(".stoker-job-" + attempt);
+        var adopted = new ShmFolder(Files.createDirectories(directory.resolve("own/9.1.0")));
+        Path link = Files.createDirectories(top.resolve("users")).resolve("first");
+        Files.createSymbolicLink(link, adopted.worker());
+        Files.createSymbolicLink(adopted.worker().resolve("shm-link"), link);
+        Files.createFile(Files.createDirectory(top.resolve("files")).resolve("segment"));
+
+        var later = new ShmFolder(Files.createDirectories(directory.resolve("own/9.1.1")));
+        later.join(attempt);
+        assertThat(later.path()).isEqualTo(adopted.path());
+        adopted.leave();
+        assertThat(later.path().resolve("segment")).exists();
+        later.leave();
+        assertThat(top).doesNotExist();
+    }
+
+    @Test
     void aStepFindsItsProgramAndItsFolderThere() {
         String script =
                 "mkdir /dev/shm/bin; cp /bin/pwd /dev/shm/bin; srun /dev/shm/bin/pwd >/dev/null && cd /dev/shm/bin && srun ./pwd";

@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
-/// A folder in the node's `/dev/shm` that the workers of one attempt see as their `/dev/shm`.
+/// The tmpfs that the workers of one attempt see as their `/dev/shm`. It lies outside the node's
+/// `/dev/shm`, where logind deletes a user's files at logout. It is a file system of its own
+/// because NCCL takes processes whose `/dev/shm` has the same `st_dev` to share memory.
 ///
 /// Each worker has a link in its `users`, and the last one to leave deletes it. So the count
 /// survives an agent, and several agents of one machine can share it.
@@ -22,6 +25,7 @@ public record ShmFolder(Path worker) {
 
     public static final Path NODE = Path.of("/dev/shm");
 
+    private static final Path MOUNTS = Path.of("/run/stoker-shm");
     private static final String PREFIX = ".stoker-job-";
     private static final String ENDED = PREFIX + "ended-";
     private static final String USERS = "users";
@@ -30,18 +34,40 @@ public record ShmFolder(Path worker) {
     private static final long PAUSE_NANOS = 10_000_000;
 
     public static boolean exists(String attempt) {
-        return Files.exists(NODE.resolve(PREFIX + attempt));
+        return Files.exists(top(attempt));
+    }
+
+    /// Attempts that release 0.4.0 started keep their plain folder in the node's `/dev/shm`.
+    private static Path top(String attempt) {
+        Path old = NODE.resolve(PREFIX + attempt);
+        return Files.exists(old) ? old : MOUNTS.resolve(PREFIX + attempt);
+    }
+
+    /// Tries to mount one.
+    public static boolean works() {
+        Path top = MOUNTS.resolve(PREFIX + UUID.randomUUID());
+        try {
+            create(top);
+            Files.delete(top.resolve(USERS));
+            delete(top);
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     /// Makes this worker a user of the attempt's folder, which is created if it is the first.
     public void join(String attempt) throws IOException {
-        Path top = NODE.resolve(PREFIX + attempt);
+        Path top = top(attempt);
         Path link = top.resolve(USERS).resolve(UUID.randomUUID().toString());
         Files.createSymbolicLink(note(), link);
         for (int tries = 1; ; tries++) {
             try {
                 create(top);
                 Files.createSymbolicLink(link, worker);
+                if (top.startsWith(MOUNTS)) {
+                    mount(top); // The first worker's agent may have another mount namespace.
+                }
                 return;
             } catch (NoSuchFileException beingCreatedOrDeleted) {
                 if (tries == MAX_TRIES) {
@@ -53,6 +79,9 @@ public record ShmFolder(Path worker) {
     }
 
     private static void create(Path top) throws IOException {
+        if (!Files.isDirectory(MOUNTS)) {
+            Files.setAttribute(Files.createDirectories(MOUNTS), "unix:mode", 0711);
+        }
         try {
             Files.createDirectory(top);
         } catch (FileAlreadyExistsException found) {
@@ -60,8 +89,21 @@ public record ShmFolder(Path worker) {
             return;
         }
         Files.setAttribute(top, "unix:mode", 0711);
-        Files.setAttribute(Files.createDirectory(top.resolve(FILES)), "unix:mode", 01777);
+        Files.createDirectory(top.resolve(FILES));
+        try {
+            mount(top);
+        } catch (IOException refused) {
+            delete(top);
+            throw refused;
+        }
         Files.createDirectory(top.resolve(USERS));
+    }
+
+    private static synchronized void mount(Path top) throws IOException {
+        Path files = top.resolve(FILES);
+        if (Files.getAttribute(files, "unix:dev").equals(Files.getAttribute(top, "unix:dev"))) {
+            Tmpfs.mount(files, NODE);
+        }
     }
 
     /// Anybody can create names in `/dev/shm`.
@@ -103,30 +145,43 @@ public record ShmFolder(Path worker) {
             requireOwn(top);
             Files.deleteIfExists(link);
             Files.delete(top.resolve(USERS));
-            if (top.resolve(FILES).toFile().delete()) {
-                Files.delete(top); // Most jobs leave nothing.
-                return;
-            }
-            // Deleting can take long, and the attempt's next worker needs the name.
-            Trees.deleteIfPossible(Files.move(top, NODE.resolve(ENDED + link.getFileName())));
+            delete(top);
         } catch (IOException inUseOrGone) {
             // Another worker deletes it, or has done so.
         }
     }
 
+    /// Freeing the memory can take long, and the attempt's next worker needs the name. So the files
+    /// stay open, or get another name, until the name is free.
+    private static void delete(Path top) throws IOException {
+        Path files = top.resolve(FILES);
+        try (var _ = Files.newDirectoryStream(files)) {
+            Tmpfs.unmount(files);
+            // This also removes the mount from the namespaces that have a copy of it.
+            if (files.toFile().delete()) {
+                Files.delete(top);
+            } else {
+                Trees.deleteIfPossible(
+                        Files.move(top, top.resolveSibling(ENDED + UUID.randomUUID())));
+            }
+        }
+    }
+
     /// Leaves for the workers of an agent whose folders were deleted while it was away.
     public static void leaveDeleted(Path workers) {
-        try (DirectoryStream<Path> tops = Files.newDirectoryStream(NODE, PREFIX + "*")) {
-            tops.forEach(top -> leaveDeleted(top, workers));
-        } catch (IOException noSharedMemory) {
-            // Then nothing was left there.
+        for (Path folder : List.of(MOUNTS, NODE)) {
+            try (DirectoryStream<Path> tops = Files.newDirectoryStream(folder, PREFIX + "*")) {
+                tops.forEach(top -> leaveDeleted(top, workers));
+            } catch (IOException missing) {
+                // Then nothing was left there.
+            }
         }
     }
 
     private static void leaveDeleted(Path top, Path workers) {
         try {
             requireOwn(top);
-            if (NODE.relativize(top).toString().startsWith(ENDED)) {
+            if (String.valueOf(top.getFileName()).startsWith(ENDED)) {
                 Trees.deleteIfPossible(top); // An agent stopped while it deleted this.
                 return;
             }

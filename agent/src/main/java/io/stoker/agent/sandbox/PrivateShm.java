@@ -95,13 +95,13 @@ public final class PrivateShm {
         }
     }
 
-    private synchronized boolean mountable() {
+    public synchronized boolean mountable() {
         if (mountable == null) {
             mountable = works();
             if (!mountable) {
                 LoggerFactory.getLogger(PrivateShm.class)
                         .info(
-                                "privateShm: jobs share this node's /dev/shm, because the agent may not mount; run it as root");
+                                "privateShm: jobs share this node's /dev/shm, because the agent may not mount in /run; run it as root");
             }
         }
         return mountable;
@@ -112,7 +112,8 @@ public final class PrivateShm {
         try {
             return Engine.root()
                     && Files.isWritable(ShmFolder.NODE)
-                    && new Bind(ShmFolder.NODE, ShmFolder.NODE).works();
+                    && new Bind(ShmFolder.NODE, ShmFolder.NODE).works()
+                    && ShmFolder.works();
         } catch (IOException noUnshare) {
             return false;
         }
