@@ -10,6 +10,7 @@ import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.device.NodeMounts;
 import io.stoker.agent.device.WorkerGpus;
+import io.stoker.agent.launch.OwnName;
 import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.setup.SetupCache;
@@ -56,7 +57,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
 
     static final List<Path> NETWORK_FILES =
             List.of(
-                    Path.of("/etc/hosts"),
+                    OwnName.HOSTS,
                     Path.of("/etc/resolv.conf"),
                     Path.of("/etc/hostname"),
                     Path.of("/etc/nccl.conf"));
@@ -159,7 +160,12 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
         List<Mount> own = new ArrayList<>();
         own.add(new Mount(new ShmFolder(directory.path()).path(), ShmFolder.NODE, true));
         own.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
-        NETWORK_FILES.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
+        for (Path file : NETWORK_FILES) {
+            boolean corrected = file.equals(OwnName.HOSTS) && Files.exists(directory.hosts());
+            if (Files.exists(file)) {
+                own.add(new Mount(corrected ? directory.hosts() : file, file, false));
+            }
+        }
         node.ncclFiles().stream().map(Mount::shown).forEach(own::add);
         own.add(Mount.shown(directory.path()));
         directory.openToWorker().stream().map(Mount::shared).forEach(own::add);

@@ -2,6 +2,7 @@ package io.stoker.agent.slurm;
 
 import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.FilePattern;
+import io.stoker.agent.launch.OwnName;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.model.HostList;
@@ -127,6 +128,7 @@ final class StepVariables {
         if (!functions.isEmpty()) {
             all.put(ShellFunctions.VARIABLE, functions);
         }
+        OwnName.replaceDefaults(all, own);
         // The script's own temporary folder is on its node; one that it chose is for the tasks too.
         all.remove("TMPDIR", all.getOrDefault("STOKER_TMPDIR", ""));
         own.forEach((name, value) -> {

@@ -63,6 +63,7 @@ public final class Launcher {
                 new OwnFolderSteps.Upload(node.uploads()),
                 new JobFolderSteps.Workdir(node),
                 new ProgramSteps.Environment(node),
+                new NetworkSteps.HostName(node),
                 new JobFolderSteps.Outputs(node.directories()),
                 new OwnFolderSteps.VariableFiles(),
                 new NetworkSteps.Ports(node.attachments()),

@@ -3,8 +3,10 @@ package io.stoker.agent.start;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.launch.MpiLaunchers;
+import io.stoker.agent.launch.OwnName;
 import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.probe.ReplicaProbes;
+import io.stoker.agent.sandbox.Bind;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.workdir.GangFile;
@@ -12,8 +14,13 @@ import io.stoker.agent.workdir.MapProgram;
 import io.stoker.agent.workdir.NoticeFile;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
+import io.stoker.model.WorkerRetries;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// The steps by which others reach a worker.
 final class NetworkSteps {
@@ -57,6 +64,47 @@ final class NetworkSteps {
         @Override
         public void cleanUp(WorkerKey key, WorkerDirectory worker) {
             gangs.forget(key);
+        }
+    }
+
+    /// Lets a gang meet on a node whose own name resolves to loopback.
+    record HostName(NodeParts node) implements LaunchStep {
+        @Override
+        public String name() {
+            return "the name service";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException {
+            if (!maySpanNodes(launch.order)) {
+                return;
+            }
+            String name = OwnName.hostName();
+            launch.waitsFor(name, UserSteps.LOOKUP_MILLIS);
+            Optional<OwnName> wrong = OwnName.toCorrect(name, node.environment().address());
+            if (wrong.isEmpty()) {
+                return;
+            }
+            wrong.get().addDefaults(launch.variables);
+            if (Files.exists(OwnName.HOSTS) && node.enclosure().shm().mountable()) {
+                List<String> hosts = Files.readAllLines(OwnName.HOSTS, StandardCharsets.ISO_8859_1);
+                Path copy = launch.directory.hosts();
+                Files.write(copy, wrong.get().correct(hosts), StandardCharsets.ISO_8859_1);
+                Files.setAttribute(copy, "unix:mode", 0644);
+            }
+        }
+
+        private static boolean maySpanNodes(Order.StartWorker order) {
+            return order.gang().nodes().stream().distinct().count() > 1
+                    || order.spec().elastic().active()
+                    || WorkerRetries.of(order.spec()).isPresent();
+        }
+
+        @Override
+        public Optional<Bind> mount(WorkerDirectory worker) {
+            return Files.isRegularFile(worker.hosts())
+                    ? Optional.of(new Bind(worker.hosts(), OwnName.HOSTS))
+                    : Optional.empty();
         }
     }
 

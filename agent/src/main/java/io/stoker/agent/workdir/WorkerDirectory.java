@@ -154,6 +154,11 @@ public record WorkerDirectory(Path path) {
         return path.resolve("gang");
     }
 
+    /// {@return its own `/etc/hosts`, which few workers have}
+    public Path hosts() {
+        return path.resolve("hosts");
+    }
+
     /// {@return its `STOKER_RANK`, if its job has `retries.scope: worker`}
     public Optional<Integer> replaceableRank() {
         return read("rank", Integer::valueOf);

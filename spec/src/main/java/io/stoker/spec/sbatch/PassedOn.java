@@ -75,6 +75,7 @@ public record PassedOn(
                         }
                     });
         }
+        NodeDefaults.of(environment).forEach(variables::remove);
         variables.putAll(asked.named());
         return new PassedOn(
                 variables, secrets, ShellFunctions.of(asked.all() ? environment : Map.of()));
