@@ -105,6 +105,7 @@ public record Container(Path folder, String name) {
                         List.of(
                                 "/usr/bin/unshare",
                                 "--mount",
+                                "--propagation=slave",
                                 "--pid",
                                 "--fork",
                                 "--kill-child",

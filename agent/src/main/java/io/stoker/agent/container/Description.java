@@ -183,7 +183,9 @@ final class Description {
                     "bind",
                     one.source().toString(),
                     one.target().toString(),
-                    one.writable() ? List.of("rbind") : List.of("bind", "ro"));
+                    one.writable()
+                            ? List.of("rbind", "rslave")
+                            : List.of("bind", "ro", "rprivate"));
         }
         json.writeEndArray();
     }
@@ -202,6 +204,8 @@ final class Description {
     private static void linux(JsonGenerator json, Container.Inside inside, Path hidden)
             throws IOException {
         json.writeObjectFieldStart("linux");
+        // Later mounts of the node, such as an automounter's, reach the writable folders.
+        json.writeStringField("rootfsPropagation", "rslave");
         if (!inside.group().isEmpty()) {
             json.writeStringField("cgroupsPath", inside.group());
         }

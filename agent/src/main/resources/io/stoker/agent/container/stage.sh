@@ -7,7 +7,9 @@ folder=$1 number=0
 shift
 mkdir "$folder" && mkfifo "$folder/done" || exit 126
 
+# A mount that the node gets later would be writable.
 read_only() {
+  mount -n --make-rprivate "$1" || return 1
   findmnt -Rrno TARGET --mountpoint "$1" >"$folder/points" || return 1
   while IFS= read -r point; do
     mount -n -o remount,bind,ro "$(env printf %b "$point")" || return 1
