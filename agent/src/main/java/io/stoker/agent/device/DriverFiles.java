@@ -2,6 +2,7 @@ package io.stoker.agent.device;
 
 import io.stoker.agent.container.Container;
 import io.stoker.agent.container.ContainerEdits;
+import io.stoker.agent.gpu.UnifiedMemory;
 import io.stoker.agent.machine.KernelFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +27,6 @@ public record DriverFiles(Path root) {
     public static final Path PROGRAMS = Path.of("/usr/local/nvidia/bin");
 
     private static final Logger LOG = LoggerFactory.getLogger(DriverFiles.class);
-    private static final long MODPROBE_TIMEOUT_SECONDS = 30;
     private static final List<String> LIBRARY_FOLDERS =
             List.of(
                     "usr/lib/x86_64-linux-gnu",
@@ -111,26 +110,10 @@ public record DriverFiles(Path root) {
         return file.startsWith(root) ? Path.of("/").resolve(root.relativize(file)) : file;
     }
 
-    /// Creates `/dev/nvidia-uvm` if no program has done so since the boot. CUDA would run the same
-    /// setuid program, which has no privileges in a worker.
     void loadUnifiedMemory() {
-        Path device = root.resolve("dev/nvidia-uvm");
-        if (Files.exists(device) || list("dev", "nvidia*").isEmpty()) {
-            return;
-        }
-        try {
-            Process modprobe =
-                    new ProcessBuilder("nvidia-modprobe", "-u", "-c=0").inheritIO().start();
-            if (!modprobe.waitFor(MODPROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                modprobe.destroyForcibly();
-            }
-        } catch (IOException missing) {
-            LOG.debug("nvidia-modprobe did not run: {}", missing.toString());
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
-        if (!Files.exists(device)) {
-            LOG.warn("{} is missing, so CUDA may fail in jobs; install nvidia-modprobe", device);
+        if (!UnifiedMemory.load(root)) {
+            LOG.warn(
+                    "/dev/nvidia-uvm is missing, so CUDA may fail in jobs; install nvidia-modprobe");
         }
     }
 }

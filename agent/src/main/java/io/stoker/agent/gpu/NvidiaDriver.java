@@ -1,5 +1,8 @@
 package io.stoker.agent.gpu;
 
+import io.stoker.agent.gpu.GpuDriver.Listed;
+import io.stoker.agent.gpu.GpuDriver.Listing;
+import io.stoker.agent.gpu.GpuDriver.Presence;
 import io.stoker.agent.machine.FabricDaemon;
 import io.stoker.model.GpuRequest;
 import java.lang.foreign.MemorySegment;
@@ -9,10 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// NVIDIA's GPUs, through its management library.
 final class NvidiaDriver implements GpuDriver {
     private static final int MAX_EVENTS_AT_ONCE = 1_024;
+    private static final long MODPROBE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final String NAME = "NVIDIA's driver: ";
 
     private final String library;
@@ -24,6 +29,8 @@ final class NvidiaDriver implements GpuDriver {
 
     private Optional<Nvml> nvml = Optional.empty();
     private Optional<MemorySegment> events = Optional.empty();
+    private Optional<LibraryFile> file = Optional.empty();
+    private long nextModprobeNanos = System.nanoTime();
     private int failure;
 
     NvidiaDriver(String library, Path root) {
@@ -35,12 +42,17 @@ final class NvidiaDriver implements GpuDriver {
     @Override
     public Listing list() {
         try {
-            nvml = nvml.or(() -> Nvml.load(library));
+            unloadIfReplaced();
+            if (nvml.isEmpty()) {
+                nvml = Nvml.load(library);
+                file = nvml.map(Nvml::file);
+            }
             if (nvml.isEmpty()) {
                 return Listing.failed(
                         NAME + library + " cannot be loaded; install the driver", Presence.ABSENT);
             }
             nvml.get().start();
+            loadUnifiedMemory();
             return list(nvml.get());
         } catch (DriverException trouble) {
             // The next try loads the library again, which an update may have replaced.
@@ -48,6 +60,23 @@ final class NvidiaDriver implements GpuDriver {
             return Listing.failed(
                     NAME + trouble.getMessage(),
                     trouble.likeNoGpu() ? Presence.DOUBTFUL : Presence.PRESENT);
+        }
+    }
+
+    /// After an upgrade the agent must meet what a new process meets. The versions are compared
+    /// too, because the loader may keep the old library.
+    private void unloadIfReplaced() throws DriverException {
+        if (file.isPresent() && file.get().replaced()) {
+            if (file.get().differsFromModule(root)) {
+                throw new DriverException("nvmlInit", ReturnCodes.VERSION_MISMATCH);
+            }
+            close();
+        }
+    }
+
+    private void loadUnifiedMemory() {
+        if (System.nanoTime() - nextModprobeNanos >= 0 && !UnifiedMemory.load(root)) {
+            nextModprobeNanos = System.nanoTime() + MODPROBE_PAUSE_NANOS;
         }
     }
 

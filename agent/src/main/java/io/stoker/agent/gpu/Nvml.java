@@ -98,6 +98,11 @@ final class Nvml implements AutoCloseable {
         }
     }
 
+    /// {@return the library's file as it is now}
+    LibraryFile file() {
+        return LibraryFile.of(library.findOrThrow("nvmlInit_v2"));
+    }
+
     /// Opens the devices, unless they are open.
     void start() throws DriverException {
         started = started || ok("nvmlInit_v2");

@@ -90,7 +90,8 @@ final class NvmlIdentity {
                 .map(file ->
                         GpuStatus.Note.notReady(
                                 NotReady.DEVICE_FILES,
-                                file + " is missing; install nvidia-modprobe"));
+                                file
+                                        + " is missing; install nvidia-modprobe, or see why `nvidia-modprobe -u -c=0` fails"));
     }
 
     private void readSlices(boolean enabled) {

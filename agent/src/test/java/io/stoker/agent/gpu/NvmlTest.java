@@ -7,6 +7,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.MigDevice;
 import io.stoker.model.health.GpuActivity;
 import io.stoker.model.health.GpuSample.Counters;
+import io.stoker.model.reason.NotReady;
 import io.stoker.spec.document.GpuNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -316,6 +317,31 @@ class NvmlTest {
             assertThat(gpus.read()).noneMatch(GpuReading::available);
         }
         assertThat(Nvml.load("libc.so.6")).isEmpty();
+    }
+
+    @Test
+    void noticesThatNewProcessesGetALibraryOfAnotherVersionThanTheModule() throws Exception {
+        Path module =
+                Files.createDirectories(directory.resolve("proc/driver/nvidia")).resolve("version");
+        Files.writeString(module, "NVRM version: NVIDIA UNIX x86_64 Kernel Module  580.65.06  Sun");
+        Path link = Path.of(driver.library());
+        Path old = Files.move(link, link.resolveSibling("libnvidia-ml.so.580.65.06"));
+        Files.createSymbolicLink(link, old);
+        try (Gpus gpus = driver.open()) {
+            assertThat(problems(gpus, 4)).containsExactly("", "");
+            Files.delete(link);
+            Files.createSymbolicLink(
+                    link, Files.copy(old, link.resolveSibling("libnvidia-ml.so.580.95.05")));
+
+            problems(gpus, 4);
+            assertThat(gpus.problem()).contains("differ in version; reboot");
+            assertThat(gpus.status()).hasSize(2).allMatch(gpu -> gpu.has(NotReady.DRIVER));
+
+            Files.writeString(
+                    module, "NVRM version: NVIDIA UNIX x86_64 Kernel Module  580.95.05  Tue");
+            problems(gpus, 4);
+            assertThat(gpus.problem()).isEmpty();
+        }
     }
 
     @Test
