@@ -1,6 +1,7 @@
 package io.stoker.dist.doctor;
 
 import io.stoker.agent.gpu.GpuProbe;
+import io.stoker.agent.launch.OwnName;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
@@ -45,6 +46,7 @@ public final class HostChecks {
         checks.add(cores());
         checks.add(memory());
         checks.add(dataDirectory());
+        checks.add(SetupChecks.nativeLibraries(settings.dataDirectory()));
         if (!running && (roles.isEmpty() || roles.contains(Role.CONTROLLER))) {
             Stream.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)
                     .map(this::port)
@@ -52,6 +54,8 @@ public final class HostChecks {
         }
         if (node) {
             checks.add(gpus());
+            checks.add(
+                    SetupChecks.hostName(OwnName.hostName(), settings.text(Setting.NODE_ADDRESS)));
             checks.addAll(new IsolationChecks(session, settings).all());
             checks.add(
                     program(

@@ -3,6 +3,7 @@ package io.stoker.dist.doctor;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Isolation.Held;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.machine.KernelFiles;
 import io.stoker.agent.os.LockedMemory;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.PrivateShm;
@@ -50,7 +51,11 @@ final class IsolationChecks {
         }
         jobUser().ifPresent(checks::add);
         checks.add(containers());
-        if (!PrivateShm.works()) {
+        boolean mounts = PrivateShm.works();
+        SetupChecks.logout(Path.of("/"), mounts).ifPresent(checks::add);
+        if (mounts) {
+            checks.add(SetupChecks.laterMounts(KernelFiles.lines(Path.of("/proc/self/mountinfo"))));
+        } else {
             checks.add(
                     Check.note(
                             "/dev/shm",
