@@ -5,6 +5,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.gang.GangPhase;
+import io.stoker.kubernetes.gang.SiteCheck;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Waits;
@@ -146,12 +147,36 @@ final class GangStep {
             gang.problemVersion = cache.version;
             gang.planning.stopsConflicts = false;
             try {
-                cache.mode.plan(this, jobs.members(state, gang)).ifPresent(this::apply);
+                Optional<JobSpec> wanted = cache.mode.plan(this, jobs.members(state, gang));
+                if (wanted.isPresent() && cache.effects.checksJobs()) {
+                    requireAdmitted(SiteCheck.question(stored(wanted.get())));
+                }
+                wanted.ifPresent(this::apply);
             } catch (Waits waits) {
                 gang.problem = waits;
                 if (job != null) {
                     apply(job.spec());
                 }
+            }
+        }
+
+        /// A job that exists with these values has been admitted, perhaps by an earlier leader.
+        private void requireAdmitted(JobSpec question) throws Waits {
+            if (job != null && question.equals(SiteCheck.question(job.spec()))) {
+                return;
+            }
+            gang.planning.stopsConflicts &= gang.siteCheck.accepts(question);
+            if (gang.siteCheck.begin(question, cache.now)) {
+                cache.effects.checkJob(
+                        question,
+                        refusal -> {
+                            gang.siteCheck.answer(refusal, cache.now);
+                            cache.mark(gang);
+                        });
+            }
+            gang.siteCheck.retryAt().ifPresent(at -> cache.markAt(at, gang));
+            if (!gang.siteCheck.accepts(question)) {
+                throw gang.siteCheck.waits();
             }
         }
 

@@ -21,6 +21,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.access.GuardedScripts;
+import io.stoker.server.admit.AdmitCommand;
 import io.stoker.server.agents.AgentsEndpoint;
 import io.stoker.server.port.NodeLogs;
 import io.stoker.server.shell.JournalLink;
@@ -98,6 +99,7 @@ public final class ControllerProcess implements AutoCloseable {
     /// @param door keeps strangers out of the agents' port; absent where only this machine reaches
     ///   it: then agents of other users are kept out ([OwnUser])
     /// @param refusals hears of nodes that are not let in
+    /// @param admitCommand a line for `sh`; empty for none
     public record Config(
             JournalConfig journal,
             InetSocketAddress agents,
@@ -105,7 +107,8 @@ public final class ControllerProcess implements AutoCloseable {
             long heartbeatMillis,
             int aggregateFrom,
             Optional<Doorkeeper> door,
-            Refusals refusals) {
+            Refusals refusals,
+            String admitCommand) {
 
         /// A controller whose agents are on this machine, and speak to it without aggregators.
         public Config(
@@ -120,7 +123,8 @@ public final class ControllerProcess implements AutoCloseable {
                     heartbeatMillis,
                     Integer.MAX_VALUE,
                     Optional.empty(),
-                    new Refusals());
+                    new Refusals(),
+                    "");
         }
     }
 
@@ -136,6 +140,9 @@ public final class ControllerProcess implements AutoCloseable {
                         new StepFilter(InstantSource.system(), System::nanoTime)::millis,
                         System::nanoTime);
         LiveShell shell = LiveShell.start(config.shell(), clock);
+        if (!config.admitCommand().isBlank()) {
+            shell.admitWith(AdmitCommand.of(config.admitCommand(), shell));
+        }
         var endpoint =
                 new AgentsEndpoint(
                         shell,

@@ -85,7 +85,8 @@ class AgentsPortIT {
                                 1_000,
                                 2,
                                 Optional.empty(),
-                                refusals));
+                                refusals,
+                                ""));
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", controller.agentsPort())
                         .usePlaintext()

@@ -84,6 +84,11 @@ public enum Setting {
             "",
             Kind.TEXT,
             "shell command that delivers other notifications, such as mail; default none"),
+    ADMIT_COMMAND(
+            "admitCommand",
+            "",
+            Kind.TEXT,
+            "shell command that may refuse or change each job before it is accepted; default none"),
     HISTORY(
             "history",
             "",

@@ -106,6 +106,7 @@ public final class ClusterProcess implements AutoCloseable {
         controller.endpoint().register(metrics.registry());
         controller.journal().register(metrics.registry());
         controller.shell().times().register(metrics.registry());
+        shell.siteAdmission().ifPresent(site -> site.register(metrics.registry()));
         Stream.of(Setting.AGENTS, Setting.HTTP, Setting.RAFT)
                 .flatMap(port -> guard.door(port).stream())
                 .findFirst()
@@ -343,7 +344,8 @@ public final class ClusterProcess implements AutoCloseable {
                                     settings.millis(Setting.HEARTBEAT),
                                     Integer.parseInt(settings.text(Setting.AGGREGATE_FROM)),
                                     guard.door(Setting.AGENTS),
-                                    guard.refusals()));
+                                    guard.refusals(),
+                                    settings.text(Setting.ADMIT_COMMAND)));
             if (journal.admission().isEmpty() || Newcomer.isIn(controller.journal())) {
                 return controller;
             }

@@ -14,6 +14,7 @@ import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
 import io.stoker.server.shell.LiveShell;
@@ -330,6 +331,19 @@ final class Leadership implements Effects, AutoCloseable {
         shell.propose(command)
                 .whenComplete(
                         (outcome, _) -> post((_, _) -> done.accept(Optional.ofNullable(outcome))));
+    }
+
+    @Override
+    public boolean checksJobs() {
+        return shell.siteAdmission().isPresent();
+    }
+
+    @Override
+    public void checkJob(JobSpec job, Consumer<Optional<String>> done) {
+        shell.siteAdmission()
+                .orElseThrow()
+                .refusesPods(job)
+                .thenAccept(refusal -> post((_, _) -> done.accept(refusal)));
     }
 
     @Override

@@ -33,6 +33,8 @@ public final class Gang {
 
     public final Planning planning = new Planning();
 
+    public final SiteCheck siteCheck = new SiteCheck();
+
     /// 0 for none.
     public long jobId;
 

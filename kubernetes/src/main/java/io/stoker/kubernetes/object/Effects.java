@@ -3,6 +3,7 @@ package io.stoker.kubernetes.object;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,6 +13,16 @@ import java.util.function.LongFunction;
 public interface Effects {
     /// @param done gets nothing when the outcome is unknown
     void propose(LongFunction<Command> command, Consumer<Optional<Outcome>> done);
+
+    /// {@return whether the site has an `admitCommand`}
+    default boolean checksJobs() {
+        return false;
+    }
+
+    /// @param done gets the reason if that command refuses the job
+    default void checkJob(JobSpec job, Consumer<Optional<String>> done) {
+        done.accept(Optional.empty());
+    }
 
     void tell(Input input);
 

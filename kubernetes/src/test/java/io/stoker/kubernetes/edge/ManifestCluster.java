@@ -22,6 +22,7 @@ import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.snakeyaml.engine.v2.api.Load;
@@ -50,6 +52,7 @@ final class ManifestCluster implements Effects {
     final List<String> events = new ArrayList<>();
     final Map<String, Pod> pods = new TreeMap<>();
     final Map<String, String> reasons = new TreeMap<>();
+    final Map<String, String> filterAnswers = new TreeMap<>();
     final Map<String, Long> firstGrace = new TreeMap<>();
     Reconciler reconciler;
 
@@ -58,6 +61,8 @@ final class ManifestCluster implements Effects {
 
     /// Whether it stays even then, as under a kubelet that was stopping it already.
     boolean ignoresKill;
+
+    Function<JobSpec, Optional<String>> admitCommand;
 
     Predicate<String> offers = _ -> true;
 
@@ -269,6 +274,7 @@ final class ManifestCluster implements Effects {
                                                         answer.text(),
                                                         _ -> asking.remove(pod.key())));
                             } else {
+                                filterAnswers.put(pod.name(), answer.text());
                                 asking.remove(pod.key());
                             }
                         });
@@ -301,6 +307,16 @@ final class ManifestCluster implements Effects {
         assertThat(FeatureLevel.of(List.of(made))).isLessThanOrEqualTo(state().featureLevel());
         requests.add(done);
         tell(new Input.Request(requests.size(), made));
+    }
+
+    @Override
+    public boolean checksJobs() {
+        return admitCommand != null;
+    }
+
+    @Override
+    public void checkJob(JobSpec job, Consumer<Optional<String>> done) {
+        inbox.add(() -> done.accept(admitCommand.apply(job)));
     }
 
     @Override

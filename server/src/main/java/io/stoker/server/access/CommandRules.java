@@ -33,9 +33,6 @@ import java.util.regex.Pattern;
 /// what agents and the controller itself report is never taken from a caller.
 final class CommandRules {
 
-    /// The user of jobs whose submitter nobody named.
-    static final String NOBODY = "unknown";
-
     private final Views views;
 
     /// @param views everything, not what the caller sees
@@ -159,7 +156,7 @@ final class CommandRules {
 
     private static JobSpec owned(Identity who, JobSpec spec) {
         JobSpec own =
-                spec.user().equals(NOBODY) && !who.user().isEmpty()
+                spec.user().equals(Identity.NOBODY) && !who.user().isEmpty()
                         ? spec.withUser(who.user())
                         : spec;
         // Who is bound gets here with another's job only by pausing its schedule.
@@ -179,7 +176,7 @@ final class CommandRules {
     private void submit(Identity who, JobSpec spec) {
         require(who, AccessRole.SUBMITTER, "submit jobs");
         requireQueue(who, spec.queue());
-        boolean own = spec.user().equals(NOBODY) || spec.user().equals(who.user());
+        boolean own = spec.user().equals(Identity.NOBODY) || spec.user().equals(who.user());
         if (!own && !who.unlimited()) {
             throw new NotAllowedException(
                     "user: %s cannot submit as another user, found %s; leave it out"

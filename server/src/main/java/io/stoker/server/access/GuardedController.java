@@ -10,15 +10,19 @@ import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.port.Controller;
+import io.stoker.server.port.Controller.JournalStats;
+import io.stoker.server.port.Controller.LogPiece;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.Members;
 import io.stoker.server.port.ResourceLocks;
 import io.stoker.server.port.ResourceVersions;
+import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
@@ -45,13 +49,14 @@ public final class GuardedController implements Controller {
     ///
     /// @throws NotAllowedException when he may not
     @Override
-    public CompletableFuture<Outcome> propose(LongFunction<Command> commandAt) {
+    public CompletableFuture<Outcome> propose(LongFunction<Command> asked) {
+        LongFunction<Command> commandAt = admitted(asked);
         return ChangeScope.propose(all, commandAt.apply(all.now()), () -> allowed(commandAt));
     }
 
     @Override
     public CompletableFuture<Outcome> dryRun(LongFunction<Command> commandAt) {
-        return all.dryRun(allowed(commandAt));
+        return all.dryRun(allowed(admitted(commandAt)));
     }
 
     @Override
@@ -67,6 +72,24 @@ public final class GuardedController implements Controller {
     @Override
     public NotifyRules notifyRules() {
         return all.notifyRules();
+    }
+
+    @Override
+    public Optional<SiteAdmission> siteAdmission() {
+        return all.siteAdmission().map(site -> site.as(caller.identity().user(), views));
+    }
+
+    /// Every caller's command passes here, so no route can leave the site's program out. It runs
+    /// before the resource is locked, and only for a caller who may give the command.
+    private LongFunction<Command> admitted(LongFunction<Command> commandAt) {
+        if (all.siteAdmission().isEmpty() || commandAt instanceof SiteAdmission.Checked) {
+            return commandAt;
+        }
+        Identity who = caller.identity();
+        if (!who.equals(Identity.ANYBODY)) {
+            rules.check(who, commandAt.apply(all.now()));
+        }
+        return siteAdmission().orElseThrow().updated(commandAt);
     }
 
     private LongFunction<Command> allowed(LongFunction<Command> commandAt) {

@@ -227,7 +227,7 @@ final class GuardedViews implements Views {
     public String defaultQueue(String user) {
         // Only administrators submit for others, so nobody else can cause lookups of other names.
         Identity who = caller.identity();
-        boolean own = !who.unlimited() || user.equals(CommandRules.NOBODY) && !who.user().isEmpty();
+        boolean own = !who.unlimited() || user.equals(Identity.NOBODY) && !who.user().isEmpty();
         String owner = own ? who.user() : user;
         groups.refresh(owner);
         String queue = Views.super.defaultQueue(owner);

@@ -30,6 +30,9 @@ public record Identity(
     /// Everybody, where the API is open to all on this machine.
     public static final Identity ANYBODY = new Identity("", AccessRole.ADMIN, List.of(), "", 0, 0);
 
+    /// The user of jobs whose submitter nobody named.
+    public static final String NOBODY = "unknown";
+
     /// How long a dashboard stays signed in at most: 12 hours.
     public static final long SESSION_MILLIS = 12 * 3_600_000L;
 

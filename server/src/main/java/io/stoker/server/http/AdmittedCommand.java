@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.control.Outcome;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
@@ -16,10 +17,13 @@ import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.port.Controller;
+import io.stoker.server.port.SiteAdmission;
 import io.stoker.spec.text.BashWarnings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
@@ -48,6 +52,9 @@ public final class AdmittedCommand {
     private static final int LEVEL_WAIT_MILLIS = 3_000;
     private static final int LEVEL_POLL_MILLIS = 10;
 
+    /// A key that expires within this time does not spare a job the site's program.
+    private static final long KEY_MARGIN_MILLIS = 600_000;
+
     private final Controller controller;
     private final LongFunction<Command> commandAt;
     private final boolean service;
@@ -66,8 +73,13 @@ public final class AdmittedCommand {
         this.service = command instanceof ServiceCommand;
         // These two were always accepted with any webhook, which delivery checks again.
         this.refusesWebhooks = !sbatch && !service;
-        for (JobSpec written : CarriedJobs.of(command)) {
-            JobSpec job = written;
+        check(CarriedJobs.of(command));
+    }
+
+    private void check(List<JobSpec> written) {
+        jobs.clear();
+        for (JobSpec one : written) {
+            JobSpec job = one;
             for (Check check : CHECKS) {
                 job = check.apply(this, job);
             }
@@ -75,19 +87,42 @@ public final class AdmittedCommand {
         }
     }
 
+    /// The site's program sees the checked jobs, and what it changes is checked again.
+    private AdmittedCommand askSite(boolean submits) {
+        if (controller.siteAdmission().orElse(null) instanceof SiteAdmission site
+                && !(submits && isRepeated())) {
+            SiteAdmission.Accepted accepted = site.submitted(at(controller.now()));
+            notes.addAll(accepted.notes());
+            warnings.addAll(accepted.warnings());
+            if (!accepted.jobs().equals(jobs)) {
+                check(accepted.jobs());
+            }
+        }
+        return this;
+    }
+
+    /// A retry gets its first answer, whatever the program would say now. This also refuses a
+    /// caller without the right to submit.
+    private boolean isRepeated() {
+        SiteAdmission.Checked later = at -> at(at + KEY_MARGIN_MILLIS);
+        return Asking.await(controller.dryRun(later)) instanceof Outcome.Replayed;
+    }
+
     /// @throws ProblemException when a job is refused
     public static AdmittedCommand of(Controller controller, LongFunction<Command> commandAt) {
-        return new AdmittedCommand(controller, commandAt, false).askState();
+        return new AdmittedCommand(controller, commandAt, false).askSite(true).askState();
     }
 
     /// The same for `sbatch` inside a job.
     public static AdmittedCommand ofSbatch(Controller controller, LongFunction<Command> commandAt) {
-        return new AdmittedCommand(controller, commandAt, true).askState();
+        return new AdmittedCommand(controller, commandAt, true).askSite(true).askState();
     }
 
     /// {@return the job as it would be submitted; the caller needs no right to submit}
     public static JobSpec preview(Controller controller, JobSpec job) {
-        return new AdmittedCommand(controller, at -> submission(at, job), false).firstJob();
+        return new AdmittedCommand(controller, at -> submission(at, job), false)
+                .askSite(false)
+                .firstJob();
     }
 
     /// Not awaited here, so that a submission waits for the brain's thread only once.
@@ -98,7 +133,7 @@ public final class AdmittedCommand {
 
     /// {@return the command to propose} A new cluster raises its feature level just after it
     /// starts, so this waits briefly for the level that the jobs need.
-    public LongFunction<Command> proposal() {
+    public SiteAdmission.Checked proposal() {
         for (JobSpec job : jobs) {
             int level = FeatureLevel.of(List.of(submission(0, job)));
             awaitLevel(level);
@@ -116,7 +151,21 @@ public final class AdmittedCommand {
         return controller.views().featureLevel() >= level;
     }
 
+    /// Adds variables of Stoker's own to the jobs.
+    public AdmittedCommand withVariables(Map<String, String> more) {
+        jobs.replaceAll(job -> {
+            var variables = new TreeMap<>(job.environment());
+            variables.putAll(more);
+            return job.withEnvironment(variables);
+        });
+        return this;
+    }
+
     /// {@return the command for a dry run, which needs no feature level}
+    public SiteAdmission.Checked dryRun() {
+        return this::at;
+    }
+
     public Command at(long at) {
         return CarriedJobs.with(commandAt.apply(at), jobs);
     }

@@ -169,6 +169,12 @@ public enum ProblemCode {
             403,
             "The queue does not accept the job",
             "`stoker queue show` prints a queue's rules."),
+    ADMIT_COMMAND_REFUSED(
+            403, "The site's rules refuse the job", "Change the job, or ask an operator."),
+    ADMIT_COMMAND_FAILED(
+            500,
+            "The site's check of jobs has failed",
+            "Nothing was submitted or changed. An operator checks the setting `admitCommand`."),
     SHARE_EXCEEDED(
             409, "The user's share is used up", "The limit applies to each user separately."),
     PRECONDITION_FAILED(

@@ -3,6 +3,7 @@ package io.stoker.server.pool;
 import io.stoker.model.HostList;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
+import io.stoker.server.program.SitePrograms;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -19,10 +19,6 @@ final class PoolProgram {
     private static final int MAX_OUTPUT_BYTES = 65_536;
     private static final int KEPT_CHARACTERS = 1_000;
     private static final long RELAY_MILLIS = 200;
-
-    /// The controller's other variables may hold tokens.
-    private static final Set<String> INHERITED =
-            Set.of("PATH", "HOME", "USER", "LOGNAME", "LANG", "TZ", "TMPDIR", "JAVA_HOME");
 
     /// A program with arguments, to which the host list can be appended; anything else is a script
     /// that reads `$1`.
@@ -45,27 +41,17 @@ final class PoolProgram {
     static Result run(PoolSpec pool, Pool.Call call, Map<String, String> environment)
             throws InterruptedException {
         String text = call.resume() ? pool.resume() : pool.suspend();
-        var command =
-                new ProcessBuilder(
-                                "setsid",
-                                "/bin/sh",
-                                "-c",
+        ProcessBuilder command =
+                SitePrograms.shell(
+                                environment,
                                 SIMPLE.matcher(text).matches() ? text + " \"$1\"" : text,
                                 "stoker-pool",
                                 HostList.of(call.nodes()))
                         .redirectInput(new File("/dev/null"))
                         .redirectErrorStream(true);
-        var relay =
-                new ProcessBuilder("setsid", "/bin/sh", "-c", RELAY)
+        ProcessBuilder relay =
+                SitePrograms.shell(environment, RELAY)
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
-        for (ProcessBuilder builder : List.of(command, relay)) {
-            builder.environment().clear();
-            environment.forEach((name, value) -> {
-                if (INHERITED.contains(name)) {
-                    builder.environment().put(name, value);
-                }
-            });
-        }
         command.environment()
                 .putAll(
                         Map.of(
@@ -107,13 +93,7 @@ final class PoolProgram {
         if (process.waitFor(timeoutMillis, TimeUnit.MILLISECONDS)) {
             return process.exitValue() == 0 ? "" : "failed with exit code " + process.exitValue();
         }
-        // setsid has made the command the leader of its process group.
-        new ProcessBuilder("/bin/sh", "-c", "kill -s KILL -- -" + process.pid())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .waitFor();
-        process.destroyForcibly();
+        SitePrograms.kill(process);
         return "timed out after %d s and was killed".formatted(timeoutMillis / 1_000);
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.model.edge.Duplex;
 import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
@@ -38,6 +39,9 @@ public interface Controller extends JobSignals {
 
     /// {@return where notifications may go}
     NotifyRules notifyRules();
+
+    /// {@return empty without the setting `admitCommand`}
+    Optional<SiteAdmission> siteAdmission();
 
     /// {@return the cluster as it is shown to readers}
     Views views();

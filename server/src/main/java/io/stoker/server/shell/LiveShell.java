@@ -14,6 +14,8 @@ import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.server.history.History;
 import io.stoker.server.port.Controller;
+import io.stoker.server.port.Controller.JournalStats;
+import io.stoker.server.port.Controller.LogPiece;
 import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.LeadListener;
@@ -22,6 +24,7 @@ import io.stoker.server.port.Members;
 import io.stoker.server.port.NodeLogs;
 import io.stoker.server.port.ResourceLocks;
 import io.stoker.server.port.ResourceVersions;
+import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.NotifyRules;
@@ -62,6 +65,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private final Optional<History> history;
     private final LeaderLookout lookout;
     private volatile NotifyRules notifyRules = NotifyRules.NONE;
+    private volatile Optional<SiteAdmission> siteAdmission = Optional.empty();
 
     private LiveShell(ShellConfig config, InstantSource clock, LongSupplier nanos) {
         this.clock = clock;
@@ -144,6 +148,16 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
         return history.isEmpty()
                 ? image()
                 : image().thenCompose(image -> history.get().stored(image).thenApply(_ -> image));
+    }
+
+    /// Call it before anything is served that takes jobs.
+    public void admitWith(SiteAdmission site) {
+        siteAdmission = Optional.of(site);
+    }
+
+    @Override
+    public Optional<SiteAdmission> siteAdmission() {
+        return siteAdmission;
     }
 
     public Optional<History> history() {

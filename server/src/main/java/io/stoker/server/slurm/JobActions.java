@@ -8,6 +8,7 @@ import io.stoker.model.Rejection;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.change.ConflictException;
+import io.stoker.server.http.ProblemException;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
@@ -127,6 +128,8 @@ record JobActions(Controller controller, Question question) {
                 case Outcome.NotLeader() ->
                         throw new IllegalArgumentException("the leader is changing; try again");
             };
+        } catch (ProblemException refused) {
+            throw new IllegalArgumentException(refused.getMessage());
         } catch (ExecutionException failed) {
             throw new IllegalArgumentException(
                     "the controller could not answer: " + failed.getMessage());

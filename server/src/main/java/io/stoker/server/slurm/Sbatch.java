@@ -30,6 +30,7 @@ import io.stoker.spec.slurm.SlurmText;
 import io.stoker.spec.slurm.SlurmWire;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -143,7 +144,9 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
         String kept =
                 Stream.concat(warnings.stream(), notes.stream()).collect(Collectors.joining("; "));
         long id =
-                new Asking(controller).ask(admit(annotated(spec, file, kept)).proposal()).subject();
+                new Asking(controller)
+                        .ask(admitted.withVariables(annotations(file, kept)).proposal())
+                        .subject();
         String output = script.manner().receipt(Long.toString(id));
         String errors =
                 (script.manner().quiet() ? "" : lines("note", notes)) + lines("warning", warnings);
@@ -152,8 +155,8 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
                 : new Answer(0, output, errors, id);
     }
 
-    private JobSpec annotated(JobSpec spec, String file, String notes) {
-        var variables = new TreeMap<>(spec.environment());
+    private Map<String, String> annotations(String file, String notes) {
+        var variables = new TreeMap<String, String>();
         if (!file.equals("-")) {
             variables.put(SCRIPT, file.startsWith("/") ? file : question.directory() + "/" + file);
         }
@@ -163,7 +166,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
                     notes.substring(0, Math.min(notes.length(), MAX_NOTES_CHARS))
                             .replace('|', '/'));
         }
-        return spec.toBuilder().environment(variables).build();
+        return variables;
     }
 
     private JobFile.Accepted parse(SlurmScript.Job script) {
@@ -210,7 +213,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
 
     /// No job is made, so its number is 0.
     private Reply testOnly(AdmittedCommand admitted) {
-        new Asking(controller).dryRun(admitted::at);
+        new Asking(controller).dryRun(admitted.dryRun());
         if (!forecasts.tryAcquire()) {
             return new Reply.Busy("another --test-only is in progress; retry in a second");
         }

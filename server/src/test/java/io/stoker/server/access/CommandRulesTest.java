@@ -102,7 +102,7 @@ class CommandRulesTest {
     @Test
     void onlyAnAdministratorOfTheClusterActsUnderAnotherName() {
         only("ada ada-job root", submit(JOB), schedule(0, false, ""), service(0, JOB));
-        only("bob " + OWNERS, submit(JOB.withUser(CommandRules.NOBODY)));
+        only("bob " + OWNERS, submit(JOB.withUser(Identity.NOBODY)));
         only("ada root", new SecretCommand.DeleteSecret(0, "ada", "hub", ""));
     }
 
@@ -111,9 +111,7 @@ class CommandRulesTest {
         Function<Controller, JobSpec> submits =
                 controller -> {
                     Outcome done =
-                            controller
-                                    .propose(_ -> submit(JOB.withUser(CommandRules.NOBODY)))
-                                    .join();
+                            controller.propose(_ -> submit(JOB.withUser(Identity.NOBODY))).join();
                     return c.all.job(((Outcome.Done) done).subject()).orElseThrow().spec();
                 };
 
@@ -126,7 +124,7 @@ class CommandRulesTest {
 
     @Test
     void inputsMustBeReadable() {
-        JobSpec job = JOB.withUser(CommandRules.NOBODY);
+        JobSpec job = JOB.withUser(Identity.NOBODY);
         only(OWNERS, submit(job.withInputs(List.of(1L))));
         only("op root", submit(job.withInputs(List.of(99L))));
     }
@@ -309,7 +307,7 @@ class CommandRulesTest {
                 id -> {
                     var ended = new DependencyRules.Condition(DependencyRules.Kind.AFTEROK, id, 0);
                     JobSpec job =
-                            JOB.withUser(CommandRules.NOBODY)
+                            JOB.withUser(Identity.NOBODY)
                                     .withInputs(List.of(id))
                                     .withDependencies(new DependencyRules(false, List.of(ended)));
                     return new Command.PutSchedule(

@@ -329,7 +329,7 @@ class GuardedReadsTest {
                 .isEqualTo("bob ada-job root");
         assertThat(c.as("root", one -> one.views().defaultQueue("ada")).toString())
                 .isEqualTo("default");
-        assertThat(c.as("root", one -> one.views().defaultQueue(CommandRules.NOBODY)).toString())
+        assertThat(c.as("root", one -> one.views().defaultQueue(Identity.NOBODY)).toString())
                 .as("by the Unix group")
                 .isEqualTo("lab");
     }

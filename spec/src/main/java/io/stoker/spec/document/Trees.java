@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -74,6 +75,26 @@ public final class Trees {
                 JSON_START.matcher(text).lookingAt()
                         && (reads(text, Format.JSON) || !reads(text, Format.YAML));
         return json ? Format.JSON : Format.YAML;
+    }
+
+    /// {@return the tree of maps, lists, numbers, truth values and texts}
+    public static Tree of(Object value) {
+        return switch (value) {
+            case Map<?, ?> map ->
+                    new Tree.Entries(
+                            map.entrySet().stream()
+                                    .map(one ->
+                                            new Tree.Entry(
+                                                    one.getKey().toString(),
+                                                    START,
+                                                    of(one.getValue())))
+                                    .toList(),
+                            START);
+            case List<?> list -> new Tree.Items(list.stream().map(Trees::of).toList(), START);
+            case Number _ -> new Tree.Scalar(Tree.Kind.NUMBER, value.toString(), START);
+            case Boolean _ -> new Tree.Scalar(Tree.Kind.TRUTH, value.toString(), START);
+            default -> new Tree.Scalar(Tree.Kind.TEXT, value.toString(), START);
+        };
     }
 
     private static boolean reads(String text, Format format) {

@@ -129,10 +129,15 @@ public final class JobFile {
         return SelectorField.text(fields, "", NodeSelector.MAX_SET_LENGTH);
     }
 
+    /// {@return the job that a tree describes, with defaults in the place of what is wrong}
+    public static Accepted read(Tree tree, Defaults defaults, List<FileProblem> problems) {
+        return JobDecoder.decode(tree, defaults, problems);
+    }
+
     /// {@return the job that a tree describes, or what is wrong with it}
     public static Result parse(Tree tree, Defaults defaults) {
         List<FileProblem> problems = new ArrayList<>();
-        Accepted accepted = JobDecoder.decode(tree, defaults, problems);
+        Accepted accepted = read(tree, defaults, problems);
         return problems.isEmpty() ? accepted : new Refused(problems);
     }
 }

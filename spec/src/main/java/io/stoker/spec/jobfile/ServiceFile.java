@@ -105,16 +105,7 @@ public final class ServiceFile {
                                                 text, ReplicaTemplate.MAX_DRAIN_MILLIS))
                         .orElse(ReplicaTemplate.DEFAULT_DRAIN_MILLIS);
         boolean spread = fields.truth("spread").orElse(true);
-        JobSpec read = JobDecoder.decode(top, spec, defaults).spec();
-        JOBS_ONLY.stream()
-                .filter(fields::has)
-                .forEach(key ->
-                        fields.wrong(
-                                key,
-                                "a service starts and replaces its replicas itself; leave it out"));
-        if (read.realm() == Realm.REAL && fields.has("workload")) {
-            fields.wrong("workload", "expected `run` with a program that listens on $PORT");
-        }
+        JobSpec read = template(top, spec, defaults);
         JobSpec job =
                 fields.has("priority")
                         ? read
@@ -130,6 +121,28 @@ public final class ServiceFile {
                 "name",
                 ServiceSpec.of(JobSpec.named("service")),
                 () -> new ServiceSpec(job.name(), template, scaling, route, rollout, spread));
+    }
+
+    /// {@return the job of the replicas, from a tree without the keys of the service itself}
+    public static JobSpec template(
+            Tree tree, JobFile.Defaults defaults, List<FileProblem> problems) {
+        Fields top = Fields.ofFile(tree, problems);
+        return template(top, top.map("spec"), defaults);
+    }
+
+    private static JobSpec template(Fields top, Optional<Fields> spec, JobFile.Defaults defaults) {
+        Fields fields = spec.orElse(top);
+        JobSpec read = JobDecoder.decode(top, spec, defaults).spec();
+        JOBS_ONLY.stream()
+                .filter(fields::has)
+                .forEach(key ->
+                        fields.wrong(
+                                key,
+                                "a service starts and replaces its replicas itself; leave it out"));
+        if (read.realm() == Realm.REAL && fields.has("workload")) {
+            fields.wrong("workload", "expected `run` with a program that listens on $PORT");
+        }
+        return read;
     }
 
     private static <T> T section(

@@ -20,7 +20,7 @@ final class Remedies {
                     remedy(
                             Kind.ACCESS,
                             "JobSubmitPlugins|CliFilterPlugins",
-                            "no plug-in checks or changes jobs; give the queues admission rules"),
+                            "give the queues admission rules, or port the plug-in to the controller's `admitCommand`"),
                     remedy(
                             Kind.ACCESS,
                             "AdminLevel|Coordinator",

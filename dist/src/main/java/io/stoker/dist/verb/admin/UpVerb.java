@@ -127,6 +127,7 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.HISTORY,
                         Setting.NOTIFY_HOSTS,
                         Setting.NOTIFY_COMMAND,
+                        Setting.ADMIT_COMMAND,
                         Setting.KUBECONFIG,
                         Setting.KUBE_NAMESPACE,
                         Setting.KUBE_TEMPLATE_NAMESPACE,

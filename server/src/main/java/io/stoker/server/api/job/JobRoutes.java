@@ -317,7 +317,7 @@ public final class JobRoutes implements ResourceApi {
         AdmittedCommand admitted = admit(request, file.spec());
         if (request.query().flag("dryRun")) {
             JobSpec spec = admitted.firstJob();
-            asking.dryRun(admitted::at);
+            asking.dryRun(admitted.dryRun());
             return Reply.json(
                     new JobDryRun(
                                     V1,

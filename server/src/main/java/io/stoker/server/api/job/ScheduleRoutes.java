@@ -242,9 +242,10 @@ public final class ScheduleRoutes implements ResourceApi {
     Schedule planned(Request request, ScheduleSpec spec) {
         var admitted =
                 AdmittedCommand.of(controller, command(request, spec, IdempotencyKeys.of(request)));
-        asking.dryRun(admitted::at);
+        asking.dryRun(admitted.dryRun());
         long nextAt = spec.cron().nextAfter(controller.now());
-        return shape(new ScheduleImage(spec, nextAt, 0, List.of()), null, true)
+        ScheduleSpec planned = ((Command.PutSchedule) admitted.at(controller.now())).schedule();
+        return shape(new ScheduleImage(planned, nextAt, 0, List.of()), null, true)
                 .withWarnings(admitted.warnings());
     }
 

@@ -284,10 +284,16 @@ public record ServiceRoutes(Asking asking, BooleanSupplier hasGateway) implement
                                 takesHeldNames);
         var admitted = AdmittedCommand.of(asking.controller(), put);
         if (request.query().flag("dryRun")) {
-            asking.dryRun(admitted::at);
+            asking.dryRun(admitted.dryRun());
+            ServiceSpec checked = ((ServiceCommand.PutService) admitted.at(0)).spec();
             Service planned =
                     new Service(
-                            spec, 0, List.of(), spec.scaling().min(), List.of(), ServiceStatus.NEW);
+                            checked,
+                            0,
+                            List.of(),
+                            spec.scaling().min(),
+                            List.of(),
+                            ServiceStatus.NEW);
             return Reply.json(
                     shape().of(planned, views().service(spec.name()).isPresent(), true)
                             .withWarnings(warnings(admitted, spec)));

@@ -57,12 +57,13 @@ public final class WorkflowRoutes implements ResourceApi {
     }
 
     Reply submit(Request request, Tree body) {
-        Workflow workflow = Bodies.workflow(body, request, controller.now(), controller.views());
+        Workflow written = Bodies.workflow(body, request, controller.now(), controller.views());
         var key = IdempotencyKeys.of(request);
         var admitted =
-                AdmittedCommand.of(controller, at -> new Command.SubmitWorkflow(at, workflow, key));
+                AdmittedCommand.of(controller, at -> new Command.SubmitWorkflow(at, written, key));
+        Workflow workflow = ((Command.SubmitWorkflow) admitted.at(0)).workflow();
         if (request.query().flag("dryRun")) {
-            asking.dryRun(admitted::at);
+            asking.dryRun(admitted.dryRun());
             return Reply.json(shape(workflow, List.of()).withWarnings(admitted.warnings()));
         }
         Asking.Done done = asking.ask(admitted.proposal());
