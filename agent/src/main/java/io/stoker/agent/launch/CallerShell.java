@@ -1,7 +1,7 @@
 package io.stoker.agent.launch;
 
 import io.stoker.spec.sbatch.ShellFunctions;
-import io.stoker.spec.sbatch.Umask;
+import io.stoker.spec.text.Umask;
 import java.util.Map;
 
 /// Gives a program the umask and the exported functions of the shell that called `sbatch` or

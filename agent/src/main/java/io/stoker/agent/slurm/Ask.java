@@ -3,7 +3,7 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.spec.sbatch.Misuse;
-import io.stoker.spec.sbatch.Umask;
+import io.stoker.spec.text.Umask;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.text.Umask;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;

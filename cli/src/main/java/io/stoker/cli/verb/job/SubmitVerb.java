@@ -30,7 +30,7 @@ import io.stoker.model.reason.Plural;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.SlurmScript;
-import io.stoker.spec.sbatch.Umask;
+import io.stoker.spec.text.Umask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
