@@ -1,6 +1,6 @@
 #!/bin/bash
 # Two nodes as installers leave them: own name on 127.0.1.1, noexec /tmp, later mounts, no /dev/nvidia-uvm.
-# piece: all 90s shared
+# piece: all 180s shared
 # needs: python3 python3
 # needs: /usr/lib/python3/dist-packages/torch python3-torch
 # needs: gcc gcc

@@ -30,7 +30,8 @@ def make_nodes() -> None:
     """The machines share /dev and /tmp. The controller's data directory forbids execution too."""
     shell(f"""
         checkout=$PWD; mkdir -p {WORK}/dev {WORK}/bin {WORK}/data {WORK}/controller {IMAGE}/bin; cd {WORK}
-        gcc -shared -fPIC '-DSTATE="{WORK}/answers"' -o libnvidia-ml.so.1 $checkout/agent/src/test/resources/nvml-stand-in.c
+        gcc -shared -fPIC '-DSTATE="{WORK}/answers"' -o libnvidia-ml.so.1 \
+          $checkout/agent/src/test/resources/nvml-stand-in.c
         touch answers; cp "$(command -v busybox)" {IMAGE}/bin; chroot {IMAGE} /bin/busybox --install -s /bin
         printf '#!/bin/sh\\nmknod -m 666 /dev/nvidia-uvm c 120 9\\n' >bin/nvidia-modprobe; chmod +x bin/*
         printf '127.0.0.1 localhost\\n127.0.1.1 n1\\n10.77.0.2 n2\\n' >hosts.n1
@@ -105,7 +106,7 @@ def check_later_mounts() -> None:
     data = WORK / "data"
     (data / "share").mkdir()
     script = f"""
-        touch {data}/began.$STOKER_JOB_ID.$STOKER_NODE
+        touch {data}/began.$STOKER_NODE
         until [ -e {data}/mounted ]; do sleep 0.1; done
         cat {data}/share/index && ! touch /readonly/share/new
     """
@@ -116,10 +117,10 @@ def check_later_mounts() -> None:
         {"image": "small", "mounts": [str(data)], "launcher": "mpi", "ranksPerWorker": 1},
     ):
         job = submit(**gang, **keys)
-        until("both workers run", lambda job=job: len(list(data.glob(f"began.{job}.*"))) == 2)
+        until("both workers run", lambda: len(list(data.glob("began.*"))) == 2)
         shell(f"cd {data}; mount -t tmpfs share share; echo found >share/index; touch mounted")
         assert "found" in result(job)
-        shell(f"cd {data}; umount share; rm mounted")
+        shell(f"cd {data}; umount share; rm mounted began.*")
 
 
 def check_native_libraries(daemons: Daemons) -> None:

@@ -1,7 +1,7 @@
 package io.stoker.agent.launch;
 
 import io.stoker.agent.machine.KernelFiles;
-import io.stoker.spec.sbatch.NodeDefaults;
+import io.stoker.spec.text.NodeDefaults;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -1,5 +1,6 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.spec.text.NodeDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

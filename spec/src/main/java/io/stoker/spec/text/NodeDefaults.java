@@ -1,4 +1,4 @@
-package io.stoker.spec.sbatch;
+package io.stoker.spec.text;
 
 import java.util.Map;
 import java.util.TreeMap;
