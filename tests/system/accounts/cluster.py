@@ -9,7 +9,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any
 
-STOKER = "/usr/local/bin/stoker"
+STOKER = "/usr/bin/stoker"
 SERVER = "https://10.0.0.1:8000"
 TOP = Path(os.environ["TEST_HOST"])
 AUTHORITY = TOP / "head/ca/ca.pem"

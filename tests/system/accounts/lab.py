@@ -6,26 +6,24 @@ import subprocess
 from pathlib import Path
 
 import cluster
+import guide
 import machines
 from cluster import TOP, api, output, refused
 from fixture import until
+from guide import INVITATION
 
 PAGE = Path(__file__).parents[3] / "docs/operate/lab.md"
-INVITATION = "stoker-join-..."
 
 
 def follow_page(optimize: bool = True) -> None:
-    for block in re.findall(r"```console\n(.*?)```", PAGE.read_text(), re.DOTALL):
-        steps = re.findall(r"^(\w+)\$ (.*)\n((?:(?!\w+\$ ).*\n)*)", block, re.MULTILINE)
-        assert steps, block
+    for steps in guide.blocks(PAGE):
         follow([step for step in steps if optimize or not step[1].endswith("optimize")], "n1")
-        if INVITATION in block:
+        if any(INVITATION in text for _, text, _ in steps):
             follow(steps[-3:], "n2")
             until("both nodes are there", lambda: len(api("nodes")["items"]) == 2)
 
 
-def follow(steps: list[tuple[str, str, str]], node: str) -> None:
-    """An expected line may leave text out with `...`; only one that begins with `error:` allows a failure."""
+def follow(steps: list[guide.Step], node: str) -> None:
     invitation = ""
     for prompt, text, expected in steps:
         for where in {"both": list(machines.ADDRESSES), "node": [node]}.get(prompt, [prompt]):
@@ -40,9 +38,7 @@ def follow(steps: list[tuple[str, str, str]], node: str) -> None:
                 done = cluster.script(where, text)
             else:
                 done = machines.run(where, text.replace(INVITATION, invitation))
-            assert (done.returncode != 0) == expected.startswith("error:"), done
-            for line in expected.splitlines():
-                assert re.search(".*".join(map(re.escape, line.split("..."))), done.stdout), (line, done)
+            guide.require_output(done, expected)
             invitation = next(iter(re.findall(r"stoker-join-\S+", done.stdout)), invitation)
 
 

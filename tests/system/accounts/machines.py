@@ -1,4 +1,7 @@
-"""Empty machines on the test host, each with its own network, /etc, /opt and /var/lib. They share the home folders."""
+"""Empty machines on the test host, each with its own network, /etc, /opt and /var/lib. They share the home folders.
+
+As on a site's nodes, /tmp is noexec, a machine's own name is 127.0.1.1, and sudo does not search /usr/local/bin.
+"""
 
 import re
 import subprocess
@@ -49,14 +52,18 @@ def create(**more: str) -> None:
 
 def prepare(machine: str, more: str) -> None:
     people = [name for name in UIDS if (machine, name) != ("n2", "cleo")]
-    hosts = " ".join(f"{address} {name}" for name, address in ADDRESSES.items() if name in ("head", "n1", "n2"))
+    known = {name: address for name, address in ADDRESSES.items() if name in ("head", "n1", "n2")}
+    hosts = " ".join(f"{address} {name}" for name, address in (known | {machine: "127.0.1.1"}).items())
     disk = TOP / f"{machine}.disk"
     done = run(
         machine,
-        f"""hostname {machine}; mkdir -p {disk}/opt {disk}/lib; cp -a /etc {disk}/etc
+        f"""hostname {machine}; mkdir -p {disk}/opt {disk}/lib {disk}/bin {disk}/work; cp -a /etc {disk}/etc
         mount --bind {disk}/etc /etc; mount --bind {disk}/opt /opt; mount --bind {disk}/lib /var/lib
         for folder in /run /usr/local/bin; do mount -t tmpfs -o mode=755 tmpfs $folder; done
-        rm -rf /etc/stoker /etc/hosts /etc/resolv.conf; mkdir -p /etc/systemd/system
+        mount -t overlay overlay -o lowerdir=/usr/bin,upperdir={disk}/bin,workdir={disk}/work /usr/bin
+        mount --bind /tmp /tmp; mount -o remount,bind,noexec /tmp
+        echo 'Defaults secure_path="/sbin:/bin:/usr/sbin:/usr/bin"' >/etc/sudoers.d/path
+        rm -rf /usr/bin/stoker /etc/stoker /etc/hosts /etc/resolv.conf; mkdir -p /etc/systemd/system
         sed -i '/^stoker:/d' /etc/passwd /etc/shadow /etc/group /etc/gshadow
         printf '%s %s\\n' 127.0.0.1 localhost {hosts} >/etc/hosts
         printf '%s:*:%s:42000::{TOP}/%s:/bin/sh\\n' {" ".join(f"{n} {UIDS[n]} {n}" for n in people)} >>/etc/passwd

@@ -69,7 +69,7 @@ def start_cluster(build: str) -> None:
         on("head", f"ln -s {build} stoker/bin/stoker; cp -r {HERE}/../../../deploy/config stoker")
         on("head", f"cp -r {HERE}/../../../deploy/systemd stoker")
     for machine in machines.ADDRESSES:
-        on(machine, f"ln -s {TOP}/stoker /opt; ln -s /opt/stoker/bin/stoker /usr/local/bin")
+        on(machine, f"ln -s {TOP}/stoker /opt; ln -s /opt/stoker/bin/stoker /usr/bin")
         on(machine, "cp -r stoker/config /etc/stoker; cp stoker/systemd/* /etc/systemd/system")
     on("head", "useradd --system --user-group --create-home --home-dir /var/lib/stoker stoker")
     on("head", "echo 'listen: 10.0.0.1' >>/etc/stoker/controller.yaml")
