@@ -66,7 +66,7 @@ echo "-- install"
 rpm -i "$package" | grep 'systemctl enable' || fail "the installation does not say how to go on"
 [[ -f /usr/lib/systemd/system/stoker-agent.service ]] || fail "the units are missing"
 [[ $(stat -c '%U %a' /var/lib/stoker) = "stoker 700" ]] || fail "the controller has no data directory of its own"
-[[ -z $(command rpm -qp --provides "$package" | grep -v '^stoker') ]] || fail "the RPM offers its Java runtime to others"
+! command rpm -qp --provides "$package" | grep -v '^stoker' || fail "the RPM offers its Java runtime to others"
 echo "nodeRack: r7" >>/etc/stoker/agent.yaml
 start
 
