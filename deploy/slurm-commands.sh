@@ -2,15 +2,18 @@
 # Runs Slurm's commands over curl, for the launcher, which sources this file. Java finds the controller once
 # (ConnectionCache), and takes over whatever is not finished here (ControllerCall). SlurmWire has the format.
 
-# Sets $cache, $url, $token, $user, $zone and $tls from what Java wrote down, if that still holds.
+# Sets $cache, $url, $token, $user, $zone, $proxy and $tls from what Java wrote down, if that still holds.
 slurm_connection() {
-    local settings="1 $EUID $HOSTNAME ${STOKER_TOKEN:+token}" name sum saved owner
+    local settings="2 $EUID $HOSTNAME ${STOKER_TOKEN:+token}" name sum saved owner
     for name in USER TZ STOKER_{SERVER,CLUSTER,API,LISTEN,HTTP,TLS}; do
         settings+="|${!name:-}"
     done
     for name in HOME XDG_{CONFIG,DATA,STATE}_HOME STOKER_{CONFIG,DATA_DIR,CA,API_CA,TOKEN_FILE,SIGN_IN_SOCKET}; do
         settings+="|${!name:-}"
         [[ ${!name:-/} = /* ]] || settings+=" $PWD"
+    done
+    for name in {https,http,no}_proxy {HTTPS,HTTP,NO}_PROXY; do
+        [ -z "${!name:-}" ] || settings+="|$name=${!name##*@}"
     done
     [ -e stoker.yaml ] && settings+="|$PWD"
     sum="$(cksum <<<"$settings")" || return
@@ -24,9 +27,10 @@ slurm_connection() {
     cache+="/stoker/slurm/$((${sum%% *} % 1000))"
     properties+=("-Dstoker.slurm.cache=$cache" "-Dstoker.slurm.settings=$settings")
     [ -O "$cache" ] && mapfile -d '' saved <"$cache" || return
-    [[ ${#saved[@]} -gt 10 && ${saved[0]} = "$settings" ]] && [ "$now" -lt "${saved[1]}" ] || return
-    [ "$(LC_ALL=C stat -Lc '%i %s %.3Y %n' -- "${saved[@]:10}" 2>/dev/null)" = "${saved[9]}" ] || return
+    [[ ${#saved[@]} -gt 11 && ${saved[0]} = "$settings" ]] && [ "$now" -lt "${saved[1]}" ] || return
+    [ "$(LC_ALL=C stat -Lc '%i %s %.3Y %n' -- "${saved[@]:11}" 2>/dev/null)" = "${saved[10]}" ] || return
     url="${saved[2]}" user="${saved[7]}" zone="${saved[8]}"
+    [ -z "${saved[9]}" ] || proxy="${!saved[9]}"
     case "${saved[4]}" in
         variable) token="$STOKER_TOKEN" ;;
         text:*) token="${saved[4]#text:}" ;;
@@ -46,10 +50,12 @@ slurm_connection() {
 
 # Sets $reply, $status and $sent (bytes). The token goes through a pipe. usage: slurm_request PATH [OPTION...]
 slurm_request() {
-    local code=0 trailer
-    reply="$(curl -q -sg --noproxy '*' --http1.1 --connect-timeout 3 --max-time 40 "${tls[@]}" \
-        -H @<(printf '%s\n' "Authorization:${token:+ Bearer $token}") -H Expect: \
-        -w ' %{http_code}:%{size_request}' "${@:2}" "$url/api/v1/$1" 2>/dev/null)" || code=$?
+    local code=0 trailer route=(--noproxy '*') size=request
+    # Java has chosen the route. The proxy's password stays out of the arguments, and its tunnel out of $sent.
+    [ -z "$proxy" ] || route=(--noproxy '' --proxytunnel) size=upload
+    reply="$(https_proxy=$proxy http_proxy=$proxy curl -q -sg "${route[@]}" --http1.1 --connect-timeout 3 \
+        --max-time 40 "${tls[@]}" -H @<(printf '%s\n' "Authorization:${token:+ Bearer $token}") -H Expect: \
+        -w " %{http_code}:%{size_$size}" "${@:2}" "$url/api/v1/$1" 2>/dev/null)" || code=$?
     trailer="${reply:${#reply} > 20 ? -20 : 0}"
     trailer="${trailer##* }"
     status="${trailer%:*}" sent="${trailer#*:}"
@@ -178,7 +184,7 @@ slurm_command() {
     [[ $1 != srun && $1 != salloc && -r /proc/$$/environ ]] && type -P curl >/dev/null || return
     ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || return
     local LC_ALL=C
-    local +x command="$1" now cache url token="" user zone tls=() fields reply status sent script="" piped=""
+    local +x command="$1" now cache url token="" user zone proxy="" tls=() fields reply status sent script="" piped=""
     local -A withheld=()
     printf -v now '%(%s)T' -1
     slurm_connection && slurm_fields "${@:2}" && slurm_exchange "${@:2}"

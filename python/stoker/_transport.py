@@ -23,6 +23,7 @@ from ._config import read_text
 from ._discovery import Server
 from ._errors import ApiError, StokerError, Unavailable
 from ._login import renew
+from ._proxy import Dial, Routes, endpoint, proxy_for
 from ._rotation import follow_rotation
 
 T = TypeVar("T")
@@ -74,6 +75,7 @@ class Transport:
         self._servers = find()
         self._retry_for = retry_for
         self._connected = False
+        self._routes: dict[str, Routes] = {}
 
     def request(
         self, method: str, path: str, body: object = None, deadline: float = math.inf, key: str = "", wait: float = 0
@@ -116,7 +118,7 @@ class Transport:
         while True:
             server, sent = self._servers[0], False
             try:
-                with closing(_connect(server, deadline)) as connection:
+                with closing(_connect(server, deadline, self._routes_to(server))) as connection:
                     sent = True
                     token = {"Authorization": f"Bearer {server.token}"} if server.token else {}
                     connection.request(method, path, body, {**headers, **token, **_STRICT})
@@ -153,6 +155,13 @@ class Transport:
             if tries >= len(self._servers):
                 time.sleep(min(0.1 * tries, 2, deadline - now))
 
+    def _routes_to(self, server: Server) -> Routes | None:
+        """None for a direct connection, such as a job's to its own controllers."""
+        own = os.environ.get("STOKER_API", "").rstrip("/")
+        if any(one.url == own for one in self._servers) or not (proxy := proxy_for(server.url)):
+            return None
+        return self._routes.setdefault(server.url, Routes(server.url, proxy))
+
     def _refresh(self, refused: Server) -> bool:
         """Looks for a newer token of the same controllers, since sign-ins expire."""
         anonymous = replace(refused, token="", token_file=None)
@@ -180,17 +189,21 @@ def with_query(path: str, query: Mapping[str, object]) -> str:
     return path + ("&" if "?" in path else "?") + urlencode(given) if given else path
 
 
-def _connect(server: Server, deadline: float) -> http.client.HTTPConnection:
-    address = urlsplit(server.url).netloc
+def _connect(server: Server, deadline: float, routes: Routes | None = None) -> http.client.HTTPConnection:
     timeout = max(1, min(_READ_SECONDS, deadline - time.monotonic()))
-    if server.url.startswith("https:"):
-        try:
-            connection = _connect_tls(address, timeout, server.ca)
-        except ssl.SSLCertVerificationError as failed:
-            raise StokerError(f"{server.url}: {failed.verify_message}; set STOKER_CA to its ca.pem") from None
-    else:
-        connection = http.client.HTTPConnection(address, timeout=timeout)
-        connection.connect()
+
+    def direct() -> socket.socket:
+        return socket.create_connection(endpoint(server.url), timeout)
+
+    def over(dial: Dial) -> http.client.HTTPConnection:
+        if server.url.startswith("https:"):
+            return _connect_tls(server, dial, timeout)
+        return _open(server.url, dial, timeout, None)
+
+    try:
+        connection = routes.connect(over, direct, timeout) if routes else over(direct)
+    except ssl.SSLCertVerificationError as failed:
+        raise StokerError(f"{server.url}: {failed.verify_message}; set STOKER_CA to its ca.pem") from None
     # Another user may have taken the port while the controller was down.
     if not server.may_get_token():
         connection.close()
@@ -198,15 +211,29 @@ def _connect(server: Server, deadline: float) -> http.client.HTTPConnection:
     return connection
 
 
-def _connect_tls(address: str, timeout: float, ca: Path | None) -> http.client.HTTPConnection:
+def _open(url: str, dial: Dial, timeout: float, context: ssl.SSLContext | None) -> http.client.HTTPConnection:
+    host, port = endpoint(url)
+    plain = dial()
+    plain.settimeout(timeout)
+    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    connection = http.client.HTTPConnection(host, port)
+    connection.sock = plain
+    if context:
+        connection = http.client.HTTPSConnection(host, port, context=context)
+        connection.sock = context.wrap_socket(plain, server_hostname=host)
+    return connection
+
+
+def _connect_tls(server: Server, dial: Dial, timeout: float) -> http.client.HTTPConnection:
     """As in `ServerTrust`: a controller is verified by its role under any name, and a proxy by its host name."""
+    address, ca = urlsplit(server.url).netloc, server.ca
 
     def handshake(authority: Path | None, by_name: bool) -> tuple[http.client.HTTPConnection, bool]:
         context = _tls_context(authority)
         context.check_hostname = by_name
-        connection = http.client.HTTPSConnection(address, timeout=timeout, context=context)
-        connection.connect()
-        certificate: Any = connection.sock.getpeercert()
+        connection = _open(server.url, dial, timeout, context)
+        secured: Any = connection.sock
+        certificate = secured.getpeercert()
         uris = (name for kind, name in certificate.get("subjectAltName", ()) if kind == "URI")
         member = next((uri for uri in uris if uri.startswith("stoker://")), "")
         if member and not member.startswith("stoker://controller/"):

@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /// The world a verb runs in: its outputs, environment and working directory. Tests make their own.
@@ -31,6 +32,13 @@ public record Session(
     /// {@return the same session without colour}
     public Session withoutColour() {
         return SessionBuilder.builder(this).terminal(terminal.plain()).build();
+    }
+
+    /// {@return the same session for a daemon, whose connections inside the cluster are direct}
+    public Session withoutProxy() {
+        var variables = new HashMap<>(environment);
+        variables.put("no_proxy", "*");
+        return SessionBuilder.builder(this).environment(variables).build();
     }
 
     /// {@return the same session, in which printed text cannot control the terminal}

@@ -16,6 +16,7 @@ import io.stoker.client.clusters.NamedCluster;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.Transport;
+import io.stoker.model.edge.Proxies;
 import io.stoker.trust.ServerTrust;
 import java.io.IOException;
 import java.time.Duration;
@@ -115,18 +116,19 @@ public final class ClusterOption {
     }
 
     static StokerClient client(NamedCluster cluster, Session session) {
-        return cluster.client(transport(cluster), session::say);
+        return cluster.client(transport(cluster, session), session::say);
     }
 
     /// {@return connections that trust the cluster's authority}
-    public static Transport transport(NamedCluster cluster) {
+    public static Transport transport(NamedCluster cluster, Session session) {
         try {
             Optional<SSLSocketFactory> sockets =
                     cluster.ca().isPresent()
                             ? Optional.of(
                                     ServerTrust.context(cluster.ca().get()).getSocketFactory())
                             : Optional.empty();
-            return Servers.strict(new HttpWire(sockets));
+            return Servers.strict(
+                    new HttpWire(sockets).through(new Proxies(session.environment())));
         } catch (IOException unusable) {
             throw new ClientException(
                     ClientException.Kind.INVALID,

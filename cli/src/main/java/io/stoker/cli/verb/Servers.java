@@ -14,6 +14,7 @@ import io.stoker.client.clusters.NamedCluster;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.model.edge.Proxies;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -100,10 +101,19 @@ public final class Servers {
         boolean secure = servers.keySet().stream().anyMatch(one -> one.getScheme().equals("https"));
         Transport transport =
                 HttpWire.keepingAlive(
-                        secure
-                                ? AuthorityFiles.sockets(target.settings(), session)
-                                : Optional.empty());
+                                secure
+                                        ? AuthorityFiles.sockets(target.settings(), session)
+                                        : Optional.empty())
+                        .through(proxies(target.settings(), session));
         return new StokerClient(new ServerClient(servers, strict(transport), session::say));
+    }
+
+    /// A job reaches its own controllers directly, whatever proxy it has for the internet.
+    private static Proxies proxies(Settings settings, Session session) {
+        String own = session.environment().getOrDefault("STOKER_API", "");
+        return !own.isEmpty() && List.of(settings.text(Setting.SERVER).split(",")).contains(own)
+                ? Proxies.NONE
+                : new Proxies(session.environment());
     }
 
     /// {@return a transport whose requests a controller refuses if it would ignore one of their

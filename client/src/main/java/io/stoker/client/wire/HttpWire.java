@@ -1,6 +1,8 @@
 package io.stoker.client.wire;
 
 import io.stoker.model.edge.BulkInputStream;
+import io.stoker.model.edge.HttpProxy;
+import io.stoker.model.edge.Proxies;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -16,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -31,16 +35,22 @@ public final class HttpWire implements Transport {
 
     private final Optional<SSLSocketFactory> sockets;
     private final boolean keepsAlive;
+    private final Function<URI, Optional<HttpProxy>> proxies;
+    private final Map<URI, ProxyRoutes> routes = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Idle> idle = new AtomicReference<>();
 
     private record Idle(URI server, Socket socket, long sinceNanos) {}
 
     /// @param sockets make connections to an `https` server; Java's own when absent
     public HttpWire(Optional<SSLSocketFactory> sockets) {
-        this(sockets, false);
+        this(sockets, false, Proxies.NONE);
     }
 
-    private HttpWire(Optional<SSLSocketFactory> sockets, boolean keepsAlive) {
+    private HttpWire(
+            Optional<SSLSocketFactory> sockets,
+            boolean keepsAlive,
+            Function<URI, Optional<HttpProxy>> proxies) {
+        this.proxies = proxies;
         this.sockets = sockets;
         this.keepsAlive = keepsAlive;
     }
@@ -48,7 +58,12 @@ public final class HttpWire implements Transport {
     /// {@return a transport that keeps its last connection open for the next read of the API} It
     /// suits a command, whose exit closes that connection.
     public static HttpWire keepingAlive(Optional<SSLSocketFactory> sockets) {
-        return new HttpWire(sockets, true);
+        return new HttpWire(sockets, true, Proxies.NONE);
+    }
+
+    /// {@return the same, with a proxy for some servers}
+    public HttpWire through(Function<URI, Optional<HttpProxy>> chosen) {
+        return new HttpWire(sockets, keepsAlive, chosen);
     }
 
     @Override
@@ -71,7 +86,7 @@ public final class HttpWire implements Transport {
         }
         Socket socket;
         try {
-            socket = connect(server, sockets, request.headerMillis());
+            socket = connect(server, request.headerMillis());
         } catch (IOException away) {
             throw new NotSent(away);
         }
@@ -87,7 +102,7 @@ public final class HttpWire implements Transport {
     private Answer exchange(Socket socket, URI server, Request request) throws IOException {
         try {
             socket.setSoTimeout(request.headerMillis());
-            socket.getOutputStream().write(bytes(server, request));
+            socket.getOutputStream().write(bytes(socket, server, request));
             socket.getOutputStream().flush();
             Answer answer =
                     answer(new BufferedInputStream(socket.getInputStream(), 64 * 1024), socket);
@@ -132,24 +147,54 @@ public final class HttpWire implements Transport {
         }
     }
 
-    private static Socket connect(URI server, Optional<SSLSocketFactory> sockets, int readMillis)
-            throws IOException {
-        boolean secure = "https".equalsIgnoreCase(server.getScheme());
-        int port = server.getPort() >= 0 ? server.getPort() : secure ? 443 : 80;
+    private Socket connect(URI server, int readMillis) throws IOException {
+        Optional<HttpProxy> proxy = proxies.apply(server);
+        if (proxy.isEmpty()) {
+            return handshake(direct(server), server, readMillis);
+        }
+        return routes.computeIfAbsent(server, _ -> new ProxyRoutes(server, proxy.get()))
+                .connect(plain -> handshake(plain, server, readMillis));
+    }
+
+    static boolean isSecure(URI server) {
+        return "https".equalsIgnoreCase(server.getScheme());
+    }
+
+    static int port(URI server) {
+        return server.getPort() >= 0 ? server.getPort() : isSecure(server) ? 443 : 80;
+    }
+
+    private static String host(URI server) {
         String host = server.getHost();
-        String bare = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        Socket plain = new Socket();
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    static Socket direct(URI server) throws IOException {
+        return connected(new Socket(), new InetSocketAddress(host(server), port(server)));
+    }
+
+    static Socket connected(Socket socket, InetSocketAddress address) throws IOException {
         try {
-            plain.connect(new InetSocketAddress(bare, port), CONNECT_MILLIS);
-            plain.setTcpNoDelay(true);
+            socket.connect(address, CONNECT_MILLIS);
+            socket.setTcpNoDelay(true);
+            return socket;
+        } catch (IOException | RuntimeException broken) {
+            socket.close();
+            throw broken;
+        }
+    }
+
+    private Socket handshake(Socket plain, URI server, int readMillis) throws IOException {
+        try {
             plain.setSoTimeout(readMillis);
-            if (!secure) {
+            if (!isSecure(server)) {
                 return plain;
             }
             SSLSocketFactory factory =
                     sockets.orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
             javax.net.ssl.SSLSocket wrapped =
-                    (javax.net.ssl.SSLSocket) factory.createSocket(plain, bare, port, true);
+                    (javax.net.ssl.SSLSocket)
+                            factory.createSocket(plain, host(server), port(server), true);
             javax.net.ssl.SSLParameters parameters = wrapped.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             wrapped.setSSLParameters(parameters);
@@ -165,12 +210,19 @@ public final class HttpWire implements Transport {
         }
     }
 
-    private byte[] bytes(URI server, Request request) throws IOException {
+    private byte[] bytes(Socket socket, URI server, Request request) throws IOException {
         StringBuilder head = new StringBuilder(256);
         head.append(request.method())
                 .append(' ')
+                .append(
+                        socket instanceof ProxyRoutes.Forwarding
+                                ? "http://" + server.getAuthority()
+                                : "")
                 .append(request.pathAndQuery())
                 .append(" HTTP/1.1\r\n");
+        if (socket instanceof ProxyRoutes.Forwarding proxy) {
+            head.append(proxy.headers);
+        }
         head.append("Host: ").append(server.getAuthority()).append("\r\n");
         head.append(
                         request.headers().containsKey("Upgrade")

@@ -8,7 +8,7 @@ import java.net.URI;
 import java.util.Map;
 
 /// Sends one HTTP request. [HttpWire] starts fast, which suits a command; [JdkTransport] reuses
-/// connections and knows proxies, which suits a program that runs for long.
+/// connections, which suits a program that runs for long.
 public interface Transport {
     /// Sends the request and reads the answer up to its body.
     ///

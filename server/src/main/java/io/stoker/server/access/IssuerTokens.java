@@ -20,8 +20,11 @@ import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.nimbusds.jwt.proc.ExpiredJWTException;
 import io.stoker.model.edge.Sha256;
+import io.stoker.server.outbound.Outbound;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.Date;
@@ -57,6 +60,7 @@ final class IssuerTokens {
     private static final int FETCH_MILLIS = 3_000;
     private static final int MOST_BYTES = 1 << 20;
 
+    private final Outbound outbound = Outbound.ofEnvironment();
     private final IssuerConfig config;
     private final LongSupplier now;
     private final Names names;
@@ -183,7 +187,18 @@ final class IssuerTokens {
         if (verifier.isPresent()) {
             return verifier.get();
         }
-        var fetch = new DefaultResourceRetriever(FETCH_MILLIS, FETCH_MILLIS, MOST_BYTES);
+        var fetch =
+                new DefaultResourceRetriever(FETCH_MILLIS, FETCH_MILLIS, MOST_BYTES) {
+                    @Override
+                    protected HttpURLConnection openHTTPConnection(URL url) throws IOException {
+                        return outbound.connect(
+                                URI.create(url.toString()),
+                                connection -> {
+                                    connection.setConnectTimeout(FETCH_MILLIS);
+                                    connection.setReadTimeout(FETCH_MILLIS);
+                                });
+                    }
+                };
         String issuer = config.issuer().toString();
         URI about = config.discoveryUrl();
         URI keys =

@@ -8,6 +8,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.PendingNotification;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.history.HistoryUnavailableException;
+import io.stoker.server.outbound.Outbound;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
@@ -59,7 +60,7 @@ public final class Notifier implements AutoCloseable {
     private Notifier(LiveShell shell) {
         this.shell = shell;
         this.views = shell.views();
-        this.sender = new Sender(shell.notifyRules());
+        this.sender = new Sender(shell.notifyRules(), Outbound.ofEnvironment());
         this.thread = Thread.ofVirtual().name("stoker-notify").unstarted(this::dispatch);
         this.subscription = views.subscribe(this::take);
     }

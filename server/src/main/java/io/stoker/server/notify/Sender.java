@@ -4,10 +4,12 @@ import io.stoker.model.JobImage;
 import io.stoker.model.PendingNotification;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.http.Json;
+import io.stoker.server.outbound.Outbound;
 import io.stoker.server.view.NotifyRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -36,7 +39,12 @@ final class Sender implements AutoCloseable {
                     .connectTimeout(TIMEOUT)
                     .build();
 
-    Sender(NotifyRules rules) {
+    private final Outbound outbound;
+
+    private record Answer(int status, String retryAfter) {}
+
+    Sender(NotifyRules rules, Outbound outbound) {
+        this.outbound = outbound;
         this.rules = rules;
     }
 
@@ -89,20 +97,20 @@ final class Sender implements AutoCloseable {
             HttpRequest request = delivery.request(Instant.now()).timeout(TIMEOUT).build();
             String failure;
             try {
-                // The body is not read, so it cannot be endless.
-                HttpResponse<InputStream> response =
-                        http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-                response.body().close();
+                Answer answer =
+                        outbound.hasProxy(delivery.url())
+                                ? proxied(request, delivery.body())
+                                : direct(request);
                 waitSeconds =
                         Math.max(
                                 waitSeconds,
-                                Delivery.waitSeconds(
-                                        response.headers().firstValue("Retry-After").orElse(""),
-                                        Instant.now()));
-                failure = response.statusCode() / 100 == 2 ? "" : "status " + response.statusCode();
-                if (response.statusCode() < 500 && response.statusCode() != 429) {
+                                Delivery.waitSeconds(answer.retryAfter(), Instant.now()));
+                failure = answer.status() / 100 == 2 ? "" : "status " + answer.status();
+                if (answer.status() < 500 && answer.status() != 429) {
                     return failure;
                 }
+            } catch (Outbound.NoRouteException neither) {
+                failure = String.valueOf(neither.getMessage());
             } catch (IOException unreachable) {
                 failure = unreachable.getClass().getSimpleName();
             }
@@ -110,6 +118,53 @@ final class Sender implements AutoCloseable {
                 return failure;
             }
             Thread.sleep(1_000 * waitSeconds);
+        }
+    }
+
+    /// The body is not read, so it cannot be endless.
+    private Answer direct(HttpRequest request) throws IOException, InterruptedException {
+        HttpResponse<InputStream> response =
+                http.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        response.body().close();
+        return new Answer(
+                response.statusCode(), response.headers().firstValue("Retry-After").orElse(""));
+    }
+
+    /// The proxy gets the host that `notifyHosts` has allowed, and no redirect is followed.
+    private Answer proxied(HttpRequest request, byte[] body) throws IOException {
+        return outbound.call(
+                request.uri(),
+                connection -> {
+                    connection.setConnectTimeout((int) TIMEOUT.toMillis());
+                    connection.setReadTimeout((int) TIMEOUT.toMillis());
+                    connection.setInstanceFollowRedirects(false);
+                    connection.setDoOutput(true);
+                    request.headers()
+                            .map()
+                            .forEach((name, values) ->
+                                    connection.setRequestProperty(name, values.getFirst()));
+                },
+                connection -> exchange(connection, body));
+    }
+
+    private static Answer exchange(HttpURLConnection connection, byte[] body) throws IOException {
+        try {
+            try (OutputStream out = connection.getOutputStream()) {
+                out.write(body);
+            }
+            int status = connection.getResponseCode();
+            // Without a tunnel, a proxy's refusal looks like the receiver's.
+            if (connection.usingProxy()
+                    && connection.getURL().getProtocol().equals("http")
+                    && status >= 400
+                    && status != 429) {
+                throw new IOException("status " + status);
+            }
+            return new Answer(
+                    status,
+                    Objects.requireNonNullElse(connection.getHeaderField("Retry-After"), ""));
+        } finally {
+            connection.disconnect();
         }
     }
 

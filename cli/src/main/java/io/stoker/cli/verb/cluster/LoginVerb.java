@@ -128,7 +128,7 @@ public final class LoginVerb extends NamedVerb {
         Map<URI, Optional<String>> servers = new LinkedHashMap<>();
         cluster.controllers().forEach(url -> servers.put(url, token));
         return new StokerClient(
-                new ServerClient(servers, ClusterOption.transport(cluster), session::say));
+                new ServerClient(servers, ClusterOption.transport(cluster, session), session::say));
     }
 
     private static NamedCluster cluster(Arguments arguments, Session session, ClusterFile file) {

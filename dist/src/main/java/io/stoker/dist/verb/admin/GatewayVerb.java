@@ -54,7 +54,8 @@ public final class GatewayVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         Settings settings = GatewayProcess.checked(SettingsLoader.load(arguments, session));
-        ServerClient controllers = Servers.fromSettings(arguments, session).connection();
+        ServerClient controllers =
+                Servers.fromSettings(arguments, session.withoutProxy()).connection();
         Path log =
                 ProcessLog.start(
                         settings, "gateway-" + settings.address(Setting.GATEWAY).port(), session);

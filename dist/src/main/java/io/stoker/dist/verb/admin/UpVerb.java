@@ -228,7 +228,9 @@ public record UpVerb(Kind kind) implements Verb {
                 demo,
                 join.map(word -> ControllerKeys.entered(own, word))
                         .map(url ->
-                                new Newcomer(() -> Servers.client("--join", url, own, session))));
+                                new Newcomer(() ->
+                                        Servers.client(
+                                                "--join", url, own, session.withoutProxy()))));
     }
 
     /// Nothing in a demo is worth a token, unless somebody wants one.

@@ -11,8 +11,11 @@ import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.model.edge.HttpProxy;
+import io.stoker.model.edge.Proxies;
 import io.stoker.model.edge.Sha256;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,9 +77,31 @@ record ConnectionCache(Arguments arguments, Session session) {
                                 String.join(" ", Listener.owners(port)),
                                 ServerClient.encode(session.user()),
                                 ZoneId.systemDefault().getId(),
+                                proxyVariable(connection),
                                 stamps(files)));
         files.forEach(one -> fields.add(one.toString()));
         return fields;
+    }
+
+    /// {@return the variable of the proxy through which the controller answers; empty for none}
+    private String proxyVariable(ServerClient connection) throws IOException {
+        HttpProxy proxy =
+                new Proxies(session.environment()).apply(connection.server()).orElse(null);
+        if (proxy == null || proxy.host().isEmpty()) {
+            return "";
+        }
+        try (Transport.Answer answer = health(connection)) {
+            return answer.connection() instanceof Socket socket
+                            && socket.getPort() == proxy.port()
+                            && proxy.address().equals(socket.getRemoteSocketAddress())
+                    ? proxy.variable()
+                    : "";
+        }
+    }
+
+    private static Transport.Answer health(ServerClient connection) throws IOException {
+        var request = new Transport.Request("GET", "/healthz", Map.of(), new byte[0], 3_000, 3_000);
+        return connection.transport().send(connection.server(), request);
     }
 
     /// Only the token of a local sign-in is copied, since it is nowhere else.
@@ -95,8 +120,7 @@ record ConnectionCache(Arguments arguments, Session session) {
 
     /// {@return the server's certificate, which the connection has verified}
     private static X509Certificate certificate(ServerClient connection) throws IOException {
-        var request = new Transport.Request("GET", "/healthz", Map.of(), new byte[0], 3_000, 3_000);
-        try (Transport.Answer answer = connection.transport().send(connection.server(), request)) {
+        try (Transport.Answer answer = health(connection)) {
             if (answer.connection() instanceof SSLSocket socket) {
                 return (X509Certificate) socket.getSession().getPeerCertificates()[0];
             }

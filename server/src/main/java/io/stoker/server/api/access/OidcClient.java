@@ -5,6 +5,7 @@ import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
+import io.stoker.server.outbound.Outbound;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -33,6 +34,7 @@ final class OidcClient {
     /// Callers have no token yet, and must not occupy the controller or flood the issuer.
     private final Semaphore calls = new Semaphore(16);
 
+    private final Outbound outbound = Outbound.ofEnvironment();
     private final IssuerConfig config;
     private final LongSupplier now;
     private volatile Discovery discovery = new Discovery(Map.of(), 0);
@@ -143,8 +145,7 @@ final class OidcClient {
         }
     }
 
-    private Map<String, Object> exchange(URI url, String form, String bearer) throws IOException {
-        var connection = (HttpURLConnection) url.toURL().openConnection();
+    private static void prepare(HttpURLConnection connection, String form, String bearer) {
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(TIMEOUT_MILLIS);
         connection.setInstanceFollowRedirects(form.isEmpty() && bearer.isEmpty());
@@ -155,6 +156,12 @@ final class OidcClient {
         if (!form.isEmpty()) {
             connection.setDoOutput(true);
             connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded");
+        }
+    }
+
+    private Map<String, Object> exchange(URI url, String form, String bearer) throws IOException {
+        HttpURLConnection connection = outbound.connect(url, one -> prepare(one, form, bearer));
+        if (!form.isEmpty()) {
             try (OutputStream body = connection.getOutputStream()) {
                 body.write(form.getBytes(StandardCharsets.US_ASCII));
             }
