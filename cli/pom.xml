@@ -4,7 +4,6 @@
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>${revision}</version></parent>
   <artifactId>stoker-cli</artifactId>
   <dependencies>
-    <!-- First: the start-up cache cannot hold its classes, and Java opens each jar that stands before it. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-client</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId></dependency>

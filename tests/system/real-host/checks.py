@@ -49,6 +49,7 @@ def a_job_has_limits_and_later_mounts_and_outlives_its_agent() -> None:
     until("the job runs", succeeds("ada", "test $(wc -l <limits) = 2"))
     assert run("ada", "cat limits") == f"unlimited\n{64 << 20}\n"
     run("root", "systemctl restart stoker-agent")
+    until("the job is adopted", succeeds("root", "journalctl -u stoker-agent | grep '1 still run'"))
     run("ada", "touch finish")
     until("the job has ended", is_in(job, "COMPLETED"))
     assert len(api(f"jobs/{job}")["status"]["attempts"]) == 1
@@ -65,7 +66,7 @@ def allow_logins() -> None:
 
 
 def ssh(user: str, text: str) -> str:
-    return f"ssh -i /root/key -o BatchMode=yes -o StrictHostKeyChecking=no -o LogLevel=error {user}@127.0.0.1 '{text}'"
+    return f"ssh -i /root/key -o BatchMode=yes -o StrictHostKeyChecking=no {user}@127.0.0.1 '{text}'"
 
 
 def a_login_needs_a_job_and_leaves_its_shared_memory() -> None:
@@ -98,7 +99,7 @@ def a_batch_script_has_modules_and_the_umask() -> None:
 
 def root_gets_in_without_an_agent() -> None:
     run("root", "systemctl stop stoker-agent; mv /var/lib/stoker-agent /var/lib/moved")
-    assert run("root", ssh("root", "echo in")) == "in\n"
+    assert "inside" in run("root", ssh("root", "echo inside"))
 
 
 def passes(check: Callable[[], None]) -> bool:

@@ -53,8 +53,8 @@ public record UserFiles(Optional<Account> account) {
                                         List.of())));
     }
 
-    /// Runs file access with these rights: see [ThreadIdentity#as]. It asks about files
-    /// through [EffectiveAccess].
+    /// Runs file access with these rights: see [ThreadIdentity#as]. It asks about files through
+    /// [EffectiveAccess].
     public <T extends @Nullable Object> T access(ThreadIdentity.Action<T> action)
             throws IOException {
         return account.orElse(null) instanceof Account one

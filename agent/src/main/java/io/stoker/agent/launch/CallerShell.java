@@ -27,8 +27,8 @@ public final class CallerShell {
         return variables.containsKey(ShellFunctions.VARIABLE) ? command.after(FUNCTIONS) : command;
     }
 
-    /// The owner keeps its rights, which the wrappers need for their pipes. Without the variable,
-    /// a later `srun` passes on the umask that its caller has then.
+    /// The owner keeps its rights, which the wrappers need for their pipes. Without the variable, a
+    /// later `srun` passes on the umask that its caller has then.
     public static WorkerCommand withUmask(WorkerCommand command, Map<String, String> variables) {
         return Umask.in(variables)
                 .map(digits -> Integer.toOctalString(Integer.parseInt(digits, 8) % 64))

@@ -94,8 +94,8 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
                 || canEnter(own);
     }
 
-    /// For the message only: the worker enters the folder itself, see [Handover]. A look at
-    /// its `.` needs the same right.
+    /// For the message only: the worker enters the folder itself, see [Handover]. A look at its `.`
+    /// needs the same right.
     private boolean canEnter(Path path) {
         return JobUser.filesOf(user).test(path.resolve("."), Files::isDirectory);
     }

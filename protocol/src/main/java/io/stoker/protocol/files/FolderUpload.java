@@ -15,9 +15,9 @@ public final class FolderUpload {
     /// A smaller folder is read as quickly as it is checked.
     static final long MIN_CACHED_BYTES = 4 << 20;
 
-    /// Two edits within one tick of a file system's clock (at most 16 ms) get the same change
-    /// time. Reading begins this long after the listing, so an edit that it misses gets a later
-    /// one. No clocks are compared, so a file server's may be wrong.
+    /// Two edits within one tick of a file system's clock (at most 16 ms) get the same change time.
+    /// Reading begins this long after the listing, so an edit that it misses gets a later one. No
+    /// clocks are compared, so a file server's may be wrong.
     private static final Duration CLOCK_TICK = Duration.ofMillis(40);
 
     private final Supplier<Frames> connect;

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Remembers the chunks of each folder's last upload, in a file `checksum:32 | size:8 | hashes`.
-/// The checksum also covers the folder's [FolderState], so it fails for a changed folder and for
-/// a damaged file alike.
+/// The checksum also covers the folder's [FolderState], so it fails for a changed folder and for a
+/// damaged file alike.
 final class UploadCache {
     static final int MAX_FOLDERS = 100;
     private static final int CHECKSUM_BYTES = 32;

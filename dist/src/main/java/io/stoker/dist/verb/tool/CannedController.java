@@ -48,8 +48,8 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ServerSocketFactory;
 
-/// `train answers`: answers the verbs of a training, over HTTP, HTTPS and a sign-in socket. It
-/// is another process, because every verb loads all recorded classes at its start.
+/// `train answers`: answers the verbs of a training, over HTTP, HTTPS and a sign-in socket. It is
+/// another process, because every verb loads all recorded classes at its start.
 final class CannedController implements AutoCloseable {
     /// The reply to a request: the first type whose path it contains.
     private static final List<Map.Entry<String, Class<?>>> REPLIES =
