@@ -60,13 +60,13 @@ def allow_logins() -> None:
     lines = re.findall(r"```text\n(account.*?)```", Path("/mnt/ssh-to-nodes.md").read_text(), re.DOTALL)[0]
     stack, place = Path("/etc/pam.d/sshd"), "@include common-session\n"
     stack.write_text(stack.read_text().replace(place, place + lines))
-    run("root", "ssh-keygen -qN '' -t ed25519 -f key")
+    run("root", "ssh-keygen -qN '' -t ed25519 -f /run/key")
     for user in ("root", "ada"):
-        run(user, f"mkdir -p .ssh; echo '{Path('/root/key.pub').read_text().strip()}' >.ssh/authorized_keys")
+        run(user, f"mkdir -p .ssh; echo '{Path('/run/key.pub').read_text().strip()}' >.ssh/authorized_keys")
 
 
 def ssh(user: str, text: str) -> str:
-    return f"ssh -i /root/key -o BatchMode=yes -o StrictHostKeyChecking=no {user}@127.0.0.1 '{text}'"
+    return f"ssh -i /run/key -o BatchMode=yes -o StrictHostKeyChecking=no {user}@127.0.0.1 '{text}'"
 
 
 def a_login_needs_a_job_and_leaves_its_shared_memory() -> None:

@@ -12,10 +12,12 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.Listing.Column;
 import io.stoker.cli.output.RequestText;
 import io.stoker.cli.output.Spans;
 import io.stoker.client.Reply;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Jobs as rows of a table.
 final class JobColumns {
@@ -25,82 +27,80 @@ final class JobColumns {
         return new Listing<>(
                 "job",
                 job -> job.metadata().id(),
-                List.of(
-                        right("ID", JobColumns::id)
-                                .from("metadata.id", "metadata.task", "spec.array"),
-                        left("NAME", (Job job) -> job.metadata().name()).from("metadata.name"),
-                        left("QUEUE", (Job job) -> job.spec().queue()).from("spec.queue"),
-                        left("USER", (Job job) -> job.spec().user()).from("spec.user"),
-                        left("REALM", (Job job) -> job.spec().realm())
-                                .from("spec.realm")
-                                .onlyWideUnless(job -> !"real".equals(job.spec().realm())),
-                        left("ST", JobColumns::letters)
-                                .from("status.state", "status.flags")
-                                .onlyCsv(),
-                        left("STATE", JobColumns::state)
-                                .from("status.state", "status.flags")
-                                .onlyTable()
-                                .painted(ink::state),
-                        right("TIME/LIMIT", JobColumns::timeAndLimit)
-                                .from(
-                                        "spec.time.limitSeconds",
-                                        "status.state",
-                                        "status.startedAt",
-                                        "status.tasks",
-                                        "status.runSeconds",
-                                        "status.waitSeconds"),
-                        left(
-                                        "REQ",
-                                        (Job job) ->
-                                                job.status().request()
-                                                        + (job.status().virtual()
-                                                                ? " virtual"
-                                                                : ""))
-                                .from("status.request", "status.virtual")
-                                .onlyCsv(),
-                        left(
-                                        "REQUEST",
-                                        (Job job) ->
-                                                RequestText.of(
-                                                        job.status().request(),
-                                                        job.status().virtual()))
-                                .from("status.request", "status.virtual")
-                                .onlyTable(),
-                        right("PRIO", (Job job) -> job.spec().priority())
-                                .from("spec.priority")
-                                .onlyWide(),
-                        right("TRY", (Job job) -> job.status().attempt())
-                                .from("status.attempt")
-                                .onlyWide(),
-                        right("RETRIES", (Job job) -> job.status().retries())
-                                .from("status.retries")
-                                .onlyWide(),
-                        right("REQUEUES", (Job job) -> job.status().requeues())
-                                .from("status.requeues")
-                                .onlyWide(),
-                        left("SUBMITTED", (Job job) -> Cells.time(job.status().submittedAt()))
-                                .from("status.submittedAt")
-                                .onlyWide(),
-                        right("WAIT", (Job job) -> Spans.age((long) job.status().waitSeconds()))
-                                .from("status.waitSeconds")
-                                .onlyWide(),
-                        right("EXIT", (Job job) -> job.status().exitCode())
-                                .from("status.exitCode")
-                                .onlyWide(),
-                        right("COST", JobColumns::cost)
-                                .from("status.cost.dollars")
-                                .onlyWide()
-                                .lastInCsv(),
-                        left("NODES (REASON)", (Job job) -> nodesOrReason(job.status()))
-                                .from(
-                                        "status.state",
-                                        "status.flags",
-                                        "status.reason.code",
-                                        "status.tasks",
-                                        "status.nodes",
-                                        "status.nodeCount",
-                                        "status.cause",
-                                        "status.message")));
+                Stream.of(usual(ink), wide(), List.of(place())).flatMap(List::stream).toList());
+    }
+
+    private static List<Column<Job>> usual(Ink ink) {
+        return List.of(
+                right("ID", JobColumns::id).from("metadata.id", "metadata.task", "spec.array"),
+                left("NAME", (Job job) -> job.metadata().name()).from("metadata.name"),
+                left("QUEUE", (Job job) -> job.spec().queue()).from("spec.queue"),
+                left("USER", (Job job) -> job.spec().user()).from("spec.user"),
+                left("REALM", (Job job) -> job.spec().realm())
+                        .from("spec.realm")
+                        .onlyWideUnless(job -> !"real".equals(job.spec().realm())),
+                left("ST", JobColumns::letters).from("status.state", "status.flags").onlyCsv(),
+                left("STATE", JobColumns::state)
+                        .from("status.state", "status.flags")
+                        .onlyTable()
+                        .painted(ink::state),
+                right("TIME/LIMIT", JobColumns::timeAndLimit)
+                        .from(
+                                "spec.time.limitSeconds",
+                                "status.state",
+                                "status.startedAt",
+                                "status.tasks",
+                                "status.runSeconds",
+                                "status.waitSeconds"),
+                left(
+                                "REQ",
+                                (Job job) ->
+                                        job.status().request()
+                                                + (job.status().virtual() ? " virtual" : ""))
+                        .from("status.request", "status.virtual")
+                        .onlyCsv(),
+                left(
+                                "REQUEST",
+                                (Job job) ->
+                                        RequestText.of(
+                                                job.status().request(), job.status().virtual()))
+                        .from("status.request", "status.virtual")
+                        .onlyTable());
+    }
+
+    private static List<Column<Job>> wide() {
+        return List.of(
+                right("PRIO", (Job job) -> job.spec().priority()).from("spec.priority").onlyWide(),
+                right("TRY", (Job job) -> job.status().attempt()).from("status.attempt").onlyWide(),
+                right("RETRIES", (Job job) -> job.status().retries())
+                        .from("status.retries")
+                        .onlyWide(),
+                right("REQUEUES", (Job job) -> job.status().requeues())
+                        .from("status.requeues")
+                        .onlyWide(),
+                left("SUBMITTED", (Job job) -> Cells.time(job.status().submittedAt()))
+                        .from("status.submittedAt")
+                        .onlyWide(),
+                right("WAIT", (Job job) -> Spans.age((long) job.status().waitSeconds()))
+                        .from("status.waitSeconds")
+                        .onlyWide(),
+                right("EXIT", (Job job) -> job.status().exitCode())
+                        .from("status.exitCode")
+                        .onlyWide(),
+                right("COST", JobColumns::cost).from("status.cost.dollars").onlyWide().lastInCsv());
+    }
+
+    private static Column<Job> place() {
+        return left("NODES (REASON)", (Job job) -> nodesOrReason(job.status()))
+                .from(
+                        "status.state",
+                        "status.flags",
+                        "status.reason.code",
+                        "status.tasks",
+                        "status.nodes",
+                        "status.nodeCount",
+                        "status.cause",
+                        "status.message");
     }
 
     /// Prints one job in the format that a program asked for, or runs `forPeople`.
