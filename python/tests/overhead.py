@@ -4,13 +4,20 @@ import random
 import statistics
 import sys
 
+from stoker.resume import _training
 from test_resume import ResumeTest
 
 MODES = {"plain": (False, True), "framework": (True, True), "warm": (True, False)}
+POLL_SECONDS = _training._POLL_SECONDS
+
+
+class Gang(ResumeTest):
+    def patch(self):
+        _training._POLL_SECONDS = POLL_SECONDS  # The tests let ranks communicate in every step; a job's do not.
 
 
 def step_milliseconds(script, protected, plain):
-    gang = ResumeTest()
+    gang = Gang()
     gang.setUp()
     gang.attempts(script, protected, plain=plain, EPOCHS=10)
     began = {event["step"]: event["at"] for event in gang.events("batch") if event["rank"] == 0}
