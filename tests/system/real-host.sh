@@ -1,7 +1,7 @@
 #!/bin/bash
 # Boots Debian under QEMU's software emulation, with systemd, cgroup v2, logind, sshd, PAM, autofs and the kernel's NFS
 # server. The machine installs the package, runs the lab's guide, and tries what a site's nodes make difficult.
-# piece: all 600s alone
+# piece: all 650s alone
 # reads: docs/operate/lab.md docs/operate/ssh-to-nodes.md
 # needs: qemu-system-x86_64 qemu-system-x86
 # needs: mmdebstrap mmdebstrap
