@@ -109,7 +109,7 @@ adopt_decide() {
     [[ -d $data && -x $data ]] ||
         adopt_refuse "cannot read the agent's directory $data on $HOSTNAME. An administrator can name it with --data-dir."
     adopt_find ||
-        adopt_refuse "$PAM_USER has no running job on $HOSTNAME. \`stoker jobs --mine\` lists your jobs."
+        adopt_refuse "$PAM_USER has no running job on $HOSTNAME. \`stoker jobs --user $PAM_USER\` lists your jobs."
     job=${worker##*/}
     job=${job%%.*}
     adopt_groups || adopt_refuse "job $job has no control groups on $HOSTNAME. Use \`stoker exec $job\`."
