@@ -162,7 +162,7 @@ def main() -> None:
         libraries = f"LD_LIBRARY_PATH={next(SSHD.glob('usr/lib/*-linux-gnu'))}"
         daemons.start("sshd", "env", libraries, SSHD / "usr/sbin/sshd", "-De", "-f", HOST / "sshd_config")
         agents = free_address()
-        options = ["--insecure-loopback", "--gateway", "off", "--lease", "5m"]
+        options = ["--insecure-loopback", "--gateway", "off"]
         os.environ["STOKER_SERVER"] = daemons.start_controller("leader", STOKER, "controller", *options, agents=agents)
         daemons.start_stoker("n1", STOKER, "agent", "--agents", agents, "--gpus", "2", "--job-user", "submitter")
         until("the node has joined", lambda: "n1" in output("nodes"))

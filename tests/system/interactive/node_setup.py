@@ -53,7 +53,7 @@ def make_nodes() -> None:
 
 def start(daemons: Daemons) -> None:
     """The second node has only crun."""
-    daemons.start_stoker("controller", STOKER, "controller", "--listen", "10.77.0.1", "--lease", "60s")
+    daemons.start_stoker("controller", STOKER, "controller", "--listen", "10.77.0.1")
     daemons.await_up("controller")
     os.environ.update(STOKER_DATA_DIR=str(WORK / "controller"), STOKER_SERVER="https://10.77.0.1:8000")
     for name, before in (
