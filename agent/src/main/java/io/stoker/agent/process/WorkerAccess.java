@@ -19,6 +19,7 @@ import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.start.Attachments;
 import io.stoker.agent.start.Launcher;
 import io.stoker.agent.workdir.PartialInput;
+import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import java.io.IOException;
@@ -30,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /// Looks into running workers, and starts commands with their user, limits, environment and
@@ -188,6 +191,7 @@ public final class WorkerAccess {
         joins.forEach(join -> words.add(join.toString()));
         SortedMap<String, String> environment = ProcessStat.environment(worker.shim().pid());
         if (Files.isDirectory(directory.container())) {
+            awaitContainer(worker);
             words.addAll(
                     ContainerLaunch.of(directory)
                             .exec(
@@ -214,6 +218,15 @@ public final class WorkerAccess {
             String terminal, List<String> argv, Map<String, String> variables) {
         return CallerShell.withFunctions(WorkerCommand.of(argv), variables)
                 .after(ShellFragment.preparing("exec", ENTER, terminal));
+    }
+
+    /// A worker counts as running a moment before its engine has made the container.
+    private static void awaitContainer(LiveWorker worker) {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+        var marker = new StartMarker(worker.directory());
+        while (marker.isSet() && worker.alive() && System.nanoTime() < until) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
     }
 
     private static Optional<ProcessStat> childOf(long pid, List<ProcessStat> all) {
