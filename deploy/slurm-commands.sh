@@ -48,19 +48,66 @@ slurm_connection() {
     fi
 }
 
+# Sets $options, which curl needs for each of its requests. Java has chosen the route.
+slurm_options() {
+    options=(--noproxy '*')
+    [ -z "$proxy" ] || options=(--noproxy '' --proxytunnel)
+    options+=(-s --http1.1 --connect-timeout 3 --max-time 40 "${tls[@]}" -H Expect:)
+}
+
+slurm_authorization() {
+    printf '%s\n' "Authorization:${token:+ Bearer $token}"
+}
+
 # Sets $reply, $status and $sent (bytes). The token goes through a pipe. usage: slurm_request PATH [OPTION...]
 slurm_request() {
-    local code=0 trailer route=(--noproxy '*') size=request
-    # Java has chosen the route. The proxy's password stays out of the arguments, and its tunnel out of $sent.
-    [ -z "$proxy" ] || route=(--noproxy '' --proxytunnel) size=upload
-    reply="$(https_proxy=$proxy http_proxy=$proxy curl -q -sg "${route[@]}" --http1.1 --connect-timeout 3 \
-        --max-time 40 "${tls[@]}" -H @<(printf '%s\n' "Authorization:${token:+ Bearer $token}") -H Expect: \
+    local code=0 trailer size=request
+    # The proxy's password stays out of the arguments, and its tunnel out of $sent.
+    [ -z "$proxy" ] || size=upload
+    reply="$(https_proxy=$proxy http_proxy=$proxy curl -q -g "${options[@]}" -H @<(slurm_authorization) \
         -w " %{http_code}:%{size_$size}" "${@:2}" "$url/api/v1/$1" 2>/dev/null)" || code=$?
     trailer="${reply:${#reply} > 20 ? -20 : 0}"
     trailer="${trailer##* }"
     status="${trailer%:*}" sent="${trailer#*:}"
     [ -z "$trailer" ] || reply="${reply:0:${#reply}-${#trailer}-1}"
     [[ $code = 0 && $status = 200 ]]
+}
+
+# Sends the fields, and sets $reply. For `sbatch --wait`, the same curl then waits for the job over its connection.
+slurm_post() {
+    local path="slurm/$command?user=$user" type=application/x-stoker-slurm flag='[[:space:]](-[A-Za-z]*W|--wait)'
+    local post=(-H "Content-Type: $type" -H "Accept: $type" --data-binary @-)
+    slurm_hang_up
+    if [[ $command != sbatch || ${fields[-1]} = submitted=* || ! " $* $script ${SBATCH_WAIT+-W}" =~ $flag ]]; then
+        slurm_request "$path" "${post[@]}" < <(printf '%s\0' "${fields[@]}")
+        return
+    fi
+    local each=("${options[@]}" -iN --suppress-connect-headers)
+    # The range, which is not sent, repeats the second request until one fails.
+    exec {replies}< <(https_proxy=$proxy http_proxy=$proxy exec curl -q --fail-early \
+        -g "${each[@]}" -H @<(slurm_authorization) "${post[@]}" "$url/api/v1/$path" --next \
+        -f "${each[@]}" -H @<(slurm_authorization) -H "Accept: $type" -H "Stoker-Wait-Millis: 25000" \
+        "$url/api/v1/sbatch-waits/$key#[1-1000000]" 2>/dev/null < <(printf '%s\0' held=true "${fields[@]}"))
+    waiter=$!
+    slurm_next_reply
+}
+
+# Sets $reply and $status from the curl that waits.
+slurm_next_reply() {
+    local line length=""
+    read -ru "$replies" _ status _ || return
+    while read -ru "$replies" line && [ -n "${line%$'\r'}" ]; do
+        [[ ${line,,} =~ ^content-length:\ *([0-9]+) ]] && length="${BASH_REMATCH[1]}"
+    done
+    [[ $status = 200 && -n $length ]] && read -ru "$replies" -N "$length" reply
+}
+
+# Ends the curl that waits, if there is one.
+slurm_hang_up() {
+    [ -n "$replies" ] || return 0
+    kill "$waiter" 2>/dev/null
+    exec {replies}<&-
+    replies=""
 }
 
 # Whether a variable stays on this machine unless --export names it; as PassedOn.isSecret. usage: NAME VALUE
@@ -79,7 +126,7 @@ slurm_withholds() {
 
 # Sets $fields and $withheld. usage: slurm_fields WORD...
 slurm_fields() {
-    local all entry name key mask
+    local all entry name mask
     read -r key </proc/sys/kernel/random/uuid && mapfile -d '' all </proc/$$/environ || return
     properties+=("-Dstoker.slurm.key=$key")
     fields=("${@/#/word=}" "key=$key" "zone=$zone" "directory=$(pwd -P)")
@@ -103,6 +150,14 @@ slurm_fields() {
     done
 }
 
+# Sets $script, and fails for one that is left to Java. usage: slurm_read_script FILE
+slurm_read_script() {
+    # A variable holds no NUL. The byte in its place is in no UTF-8 text.
+    script="$(head -c 262145 -- "$1" | LC_ALL=C tr '\0' '\377' && echo .)"
+    script="${script%.}"
+    [[ ${#script} -le 262144 && $script != *$'\377'* ]]
+}
+
 # Adds the script, if the user has named this file. usage: slurm_script FILE WORD...
 slurm_script() {
     local word
@@ -112,15 +167,23 @@ slurm_script() {
             echo "sbatch: error: Unable to open file $1" >&2
             exit 1
         fi
-        # A variable holds no NUL. The byte in its place is in no UTF-8 text, and leaves the script to Java.
-        script="$(head -c 262145 -- "$1" | LC_ALL=C tr '\0' '\377' && echo .)"
-        script="${script%.}"
         [[ $1 != - && -f $1 ]] || piped=yes
-        fields+=("script=$script")
-        [[ ${#script} -le 262144 && $script != *$'\377'* ]]
+        slurm_read_script "$1" && fields+=("script=$script")
         return
     done
     return 1
+}
+
+# Adds the first word that names a script, which saves a request if the controller wants that file.
+slurm_guess_script() {
+    local word start
+    for word; do
+        [[ $word != -* && -f $word && -r $word ]] || continue
+        read -rN2 start <"$word"
+        [ "$start" = '#!' ] || continue
+        slurm_read_script "$word" && fields+=("guessed-file=$word" "guessed-text=$script")
+        return
+    done
 }
 
 # The controller holds each request until the job ends. An older or a busy one answers at once, and is polled.
@@ -130,6 +193,10 @@ slurm_wait() {
     [[ ${fields[-1]} != submitted=* ]] || sleep 0.2
     fields+=("submitted=$1")
     properties+=("-Dstoker.slurm.submitted=$1")
+    while [ -n "$replies" ] && slurm_next_reply; do
+        [[ $reply =~ ^EXIT\ ([0-9]+) ]] && slurm_hang_up && exit "${BASH_REMATCH[1]}"
+    done
+    slurm_hang_up
     while began=$SECONDS && slurm_request "jobs/$1?fields=status.state" -H "Stoker-Wait-Millis: 25000"; do
         [[ $reply =~ PENDING|SCHEDULED|RUNNING ]] || return 0
         ((SECONDS - began > 5)) || sleep "$((tenths / 10)).$((tenths % 10))"
@@ -140,9 +207,10 @@ slurm_wait() {
 
 # Exits as the command does, or returns for Java to go on. usage: slurm_exchange WORD...
 slurm_exchange() {
-    local type=application/x-stoker-slurm header=$'^([A-Z]+) ([0-9]+) ([0-9]+)\n' next number errors output name names
-    while slurm_request "slurm/$command?user=$user" -H "Content-Type: $type" -H "Accept: $type" \
-        --data-binary @- < <(printf '%s\0' "${fields[@]}") && [[ ${reply:0:60} =~ $header ]]; do
+    local header=$'^([A-Z]+) ([0-9]+) ([0-9]+)\n' next number errors output name names
+    slurm_options
+    [ "$command" != sbatch ] || slurm_guess_script "$@"
+    while slurm_post "$@" && [[ ${reply:0:60} =~ $header ]]; do
         next="${BASH_REMATCH[1]}" number="${BASH_REMATCH[2]}"
         errors="${reply:${#BASH_REMATCH[0]}:BASH_REMATCH[3]}" output="${reply:${#BASH_REMATCH[0]}+BASH_REMATCH[3]}"
         case "$command:$next" in
@@ -185,9 +253,11 @@ slurm_command() {
     ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || return
     local LC_ALL=C
     local +x command="$1" now cache url token="" user zone proxy="" tls=() fields reply status sent script="" piped=""
+    local +x key options replies="" waiter
     local -A withheld=()
     printf -v now '%(%s)T' -1
     slurm_connection && slurm_fields "${@:2}" && slurm_exchange "${@:2}"
+    slurm_hang_up
     if [ -n "$piped" ]; then
         properties+=(-Dstoker.slurm.piped=true)
         exec < <(printf %s "$script" | LC_ALL=C tr '\377' '\0')

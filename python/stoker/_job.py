@@ -118,7 +118,8 @@ class Job:
         `follow` waits for more until the job ends, through later attempts unless `attempt` names one.
         An array yields task after task, each line behind the task's name: "[12_7] ...".
         """
-        if self.status()["tasks"]:
+        status = self.status()
+        if status["tasks"]:
             for row in self.tasks():
                 if row["attempt"] >= (attempt or 1) or follow and row["state"] in _ACTIVE:
                     lines = self._task(row).logs(follow, rank=rank, attempt=attempt)
@@ -129,26 +130,29 @@ class Job:
             return
         last = 0
         while True:
-            status = self.status()
             later = [one["number"] for one in status.get("attempts") or [] if one["number"] > last]
             if later:
                 last = min(later) if last else max(later)
                 yield from self._lines(last, rank, follow)
             if not follow or not later and status["state"] not in _ACTIVE:
                 return
-            if not later:
-                time.sleep(_POLL_SECONDS)
+            asked_at, goal = time.monotonic(), status.get("attempt", last) + 1
+            wait = 0 if later else math.inf
+            status = self._transport.request("GET", self._path, wait=wait, goal=f"attempt={goal}")["status"]
+            if not later and status["state"] in _ACTIVE and status.get("attempt", last) < goal:
+                _pause(asked_at)
 
     def _lines(self, attempt: int, rank: int | str | None, follow: bool) -> Iterator[str]:
         query: dict[str, object] = {"attempt": attempt, "rank": rank}
         unfinished: dict[int, str] = {}
-        deadline = math.inf
+        deadline, told = math.inf, False
         while True:
-            # Asked before the read, so that the last read has the last line.
-            running = follow and self._runs(attempt)
+            # An older server does not say when a log is complete. Asked first, so that the last read has the last line.
+            running = follow and (told or self._runs(attempt))
             asked_at = time.monotonic()
             path = with_query(self._path + "/lines", query)
-            page = self._transport.request("GET", path, wait=math.inf if running else 0)
+            page = self._transport.request("GET", path, wait=math.inf if follow else 0)
+            told = "complete" in page
             query["cursor"] = page["cursor"]
             for line in page["items"]:
                 text = unfinished.pop(line["rank"], "") + line["text"]
@@ -160,15 +164,14 @@ class Job:
                 continue
             if page.get("complete"):
                 break
-            if not running:
+            if not running and not told:
                 # Nodes need a moment to reconnect to a restarted controller.
                 deadline = min(deadline, time.monotonic() + _RECONNECT_SECONDS)
                 # Servers before 0.3.0 send no code.
                 may_pass = any(one.get("code", "unavailable") == "unavailable" for one in page["missing"])
                 if time.monotonic() > deadline or not may_pass:
                     break
-            # Without `complete`, the server is older and has not waited.
-            if not page["items"] or "complete" not in page:
+            if not page["items"] or not told:
                 _pause(asked_at)
         yield from unfinished.values()
         for one in page["missing"]:

@@ -12,7 +12,7 @@ import ssl
 import struct
 import time
 from collections.abc import Callable, Mapping
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -20,6 +20,7 @@ from typing import Any, TypeVar
 from urllib.parse import urlencode, urlsplit
 
 from ._config import read_text
+from ._connections import Connection, IdleConnections
 from ._discovery import Server
 from ._errors import ApiError, StokerError, Unavailable
 from ._login import renew
@@ -35,6 +36,10 @@ _WAIT_SECONDS = 20
 _FIRST_CONTACT_SECONDS = 10
 _STRICT = {"Prefer": "handling=strict"}  # A controller then refuses an unknown query parameter before it acts.
 _NOT_DONE = ("no_leader", "not_leader", "not_ready", "too_many_requests", "overloaded")
+
+
+class _Closed(ConnectionError):
+    """The connection ended before a reply began."""
 
 
 class Tunnel:
@@ -68,7 +73,7 @@ class Tunnel:
 
 
 class Transport:
-    """Each request has its own connection, so threads may share an instance."""
+    """Threads and forked processes may share an instance: no two of them use the same connection at once."""
 
     def __init__(self, find: Callable[[], list[Server]], retry_for: float) -> None:
         self._find = find
@@ -76,14 +81,23 @@ class Transport:
         self._retry_for = retry_for
         self._connected = False
         self._routes: dict[str, Routes] = {}
+        self._idle = IdleConnections()
 
     def request(
-        self, method: str, path: str, body: object = None, deadline: float = math.inf, key: str = "", wait: float = 0
+        self,
+        method: str,
+        path: str,
+        body: object = None,
+        deadline: float = math.inf,
+        key: str = "",
+        wait: float = 0,
+        goal: str = "end",
     ) -> Any:
-        """With `wait`, the controller holds a read for up to so many seconds, until its job ends or has new lines."""
+        """With `wait`, the controller holds a read for up to so many seconds, until its job reaches `goal` or prints."""
         headers = {"Accept": "application/json"}
         if wait > 0:
             headers["Stoker-Wait-Millis"] = str(int(1000 * min(wait, _WAIT_SECONDS)))
+            headers["Stoker-Wait-For"] = goal
         if method == "GET":
             headers["Stoker-Consistent"] = "true"
         if method == "POST":
@@ -118,17 +132,15 @@ class Transport:
         while True:
             server, sent = self._servers[0], False
             try:
-                with closing(_connect(server, deadline, self._routes_to(server))) as connection:
-                    sent = True
-                    token = {"Authorization": f"Bearer {server.token}"} if server.token else {}
-                    connection.request(method, path, body, {**headers, **token, **_STRICT})
-                    raw = connection.sock
-                    with connection.getresponse() as response:
-                        if response.status >= 300:
-                            problem = _body(response)
-                            raise ApiError(response.status, problem if isinstance(problem, dict) else {})
-                        self._connected = True
-                        return read(raw, response)
+                route = server, self._routes_to(server)
+                # Whether the server closed an idle connection before or after it acted cannot be known.
+                kept = self._idle.take(route) if repeatable and "Upgrade" not in headers else None
+                if kept:
+                    with suppress(_Closed):
+                        return self._exchange(kept, server, (method, path, body, headers), read, deadline)
+                connection = Connection(_connect(server, deadline, route[1]), route, os.getpid(), time.monotonic())
+                sent = True
+                return self._exchange(connection, server, (method, path, body, headers), read, deadline)
             except ApiError as refused:
                 renewed = refused.status == 401 and self._refresh(server)
                 if not (renewed or refused.code in _NOT_DONE or repeatable and refused.status in (502, 503, 504)):
@@ -154,6 +166,39 @@ class Transport:
             self._servers = sorted(self._servers, key=lambda one: one.url == server.url)
             if tries >= len(self._servers):
                 time.sleep(min(0.1 * tries, 2, deadline - now))
+
+    def _exchange(
+        self,
+        connection: Connection,
+        server: Server,
+        request: tuple[str, str, bytes | None, dict[str, str]],
+        read: Callable[[socket.socket, http.client.HTTPResponse], T],
+        deadline: float,
+    ) -> T:
+        """Keeps the connection if the reply was read to its end, and otherwise closes it."""
+        method, path, body, headers = request
+        token = {"Authorization": f"Bearer {server.token}"} if server.token else {}
+        raw, reusable = connection.http.sock, False
+        try:
+            try:
+                raw.settimeout(_timeout(deadline))
+                connection.http.request(method, path, body, {**headers, **token, **_STRICT})
+                response = connection.http.getresponse()
+            except (ConnectionError, ssl.SSLError) as closed:
+                raise _Closed(str(closed)) from closed
+            with response:
+                if response.status >= 300:
+                    problem = _body(response)
+                    raise ApiError(response.status, problem if isinstance(problem, dict) else {})
+                self._connected = True
+                result = read(raw, response)
+                reusable = "Upgrade" not in headers and connection.http.sock is raw
+                return result
+        finally:
+            if reusable:
+                self._idle.keep(connection)
+            else:
+                connection.http.close()
 
     def _routes_to(self, server: Server) -> Routes | None:
         """None for a direct connection, such as a job's to its own controllers."""
@@ -189,8 +234,12 @@ def with_query(path: str, query: Mapping[str, object]) -> str:
     return path + ("&" if "?" in path else "?") + urlencode(given) if given else path
 
 
+def _timeout(deadline: float) -> float:
+    return max(1, min(_READ_SECONDS, deadline - time.monotonic()))
+
+
 def _connect(server: Server, deadline: float, routes: Routes | None = None) -> http.client.HTTPConnection:
-    timeout = max(1, min(_READ_SECONDS, deadline - time.monotonic()))
+    timeout = _timeout(deadline)
 
     def direct() -> socket.socket:
         return socket.create_connection(endpoint(server.url), timeout)

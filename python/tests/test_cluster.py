@@ -21,7 +21,7 @@ from typing import Any
 from unittest.mock import patch
 
 import stoker
-from stoker import _archive, _upload
+from stoker import _archive, _transport, _upload
 
 LAUNCHER = os.environ["STOKER"]
 PAGE = (Path(__file__).resolve().parents[2] / "docs/jobs/python.md").read_text()
@@ -96,6 +96,19 @@ class ClusterTest(unittest.TestCase):
         lines = list(job.logs(follow=True))
         self.assertEqual(job.state, "COMPLETED", lines)
         return lines
+
+    def test_a_followed_job_takes_one_connection_and_no_polls(self) -> None:
+        transport = self.client._transport
+        with (
+            patch.object(_transport, "_connect", wraps=_transport._connect) as connects,
+            patch.object(transport, "request", wraps=transport.request) as requests,
+        ):
+            begin = datetime.now() + timedelta(seconds=3)
+            job = self.client.submit(run="sleep 3; printf last", begin=begin)
+            self.assertEqual(list(job.logs(follow=True)), ["last"])
+            self.assertEqual(job.wait(), "COMPLETED")
+        self.assertEqual(connects.call_count, 1)
+        self.assertLessEqual(requests.call_count, 8, requests.call_args_list)
 
     def test_the_manual(self) -> None:
         Path("train.py").write_text(block("should_save"))

@@ -21,6 +21,7 @@ import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.service.InferenceService;
+import io.stoker.api.stream.LogChanges;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.edge.Frames;
@@ -175,6 +176,15 @@ public final class Jobs extends Resources<Job> {
                 .at("lines")
                 .with(query)
                 .await(LogLines.class, WaitHeaders.END, millis);
+    }
+
+    /// {@return which tasks have more to read, once there are any or after at most `millis`}
+    public Reply<LogChanges> awaitLogChanges(String id, Query query, long millis) {
+        return collection()
+                .at(id)
+                .at("log-changes")
+                .with(query)
+                .await(LogChanges.class, WaitHeaders.END, millis);
     }
 
     /// {@return where a worker's outputs lie}

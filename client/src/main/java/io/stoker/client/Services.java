@@ -1,10 +1,12 @@
 package io.stoker.client;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.service.CanaryWeight;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.service.ServiceEndpoint;
 import io.stoker.api.service.ServiceRollback;
 import io.stoker.api.service.ServiceScale;
+import io.stoker.api.stream.LogChanges;
 import org.jspecify.annotations.Nullable;
 
 /// Services by name.
@@ -21,6 +23,15 @@ public final class Services extends Resources<InferenceService> {
     /// {@return the replicas that are ready}
     public Items<ServiceEndpoint> discover(String name) {
         return collection().at(name).at("endpoints").page(ServiceEndpoint.class);
+    }
+
+    /// {@return which replicas have more to read, once there are any or after at most `millis`}
+    public Reply<LogChanges> awaitLogChanges(String name, Query query, long millis) {
+        return collection()
+                .at(name)
+                .at("log-changes")
+                .with(query)
+                .await(LogChanges.class, WaitHeaders.END, millis);
     }
 
     /// Fixes the number of replicas, which turns autoscaling off.

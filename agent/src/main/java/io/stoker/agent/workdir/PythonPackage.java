@@ -21,7 +21,7 @@ public final class PythonPackage {
     private static final List<String> MODULES =
             List.of(
                     """
-                    _archive _batches _checkpoints _client _collectives _comparison _config
+                    _archive _batches _checkpoints _client _collectives _comparison _config _connections
                     _discovery _errors _exchange _git _gradients _hang _job _login _membership _platform
                     _objects _process _ranks _regrouping _rendezvous _replicas _rotation _rpc _shards _state
                     _inference _inference_calls _inference_files _map _structure _transport _upload torch worker

@@ -24,7 +24,10 @@ public record LogLines(
         @Doc("with `Stoker-Wait-Millis`: whether this page ends the attempt's log for good")
                 @Omitted
                 @Nullable Boolean complete,
-        @Doc("the job's, once the log is complete") @Omitted @Nullable JobStatus status) {
+        @Doc("the job's, once the log is complete") @Omitted @Nullable JobStatus status,
+        @Doc("with `Stoker-Wait-Millis`: whether `log-changes` will report the next output")
+                @Omitted
+                @Nullable Boolean watched) {
 
     /// The constructor of release 0.4.0.
     public LogLines(
@@ -37,7 +40,7 @@ public record LogLines(
             int ranks,
             String cursor,
             boolean more) {
-        this(apiVersion, kind, job, attempt, items, missing, ranks, cursor, more, null, null);
+        this(apiVersion, kind, job, attempt, items, missing, ranks, cursor, more, null, null, null);
     }
 
     public record Line(

@@ -55,7 +55,7 @@ public final class HttpWire implements Transport {
         this.keepsAlive = keepsAlive;
     }
 
-    /// {@return a transport that keeps its last connection open for the next read of the API} It
+    /// {@return a transport that keeps its last connection open for the next repeatable request} It
     /// suits a command, whose exit closes that connection.
     public static HttpWire keepingAlive(Optional<SSLSocketFactory> sockets) {
         return new HttpWire(sockets, true, Proxies.NONE);
@@ -68,9 +68,9 @@ public final class HttpWire implements Transport {
 
     @Override
     public Answer send(URI server, Request request) throws IOException {
-        // Only a read can be repeated when the server turns out to have closed the connection.
+        // The request is sent again when the server turns out to have closed the connection.
         if (keeps(request)
-                && request.method().equals("GET")
+                && ServerClient.repeatable(request.method(), request.pathAndQuery())
                 && idle.getAndSet(null) instanceof Idle last) {
             try {
                 if (last.server().equals(server)

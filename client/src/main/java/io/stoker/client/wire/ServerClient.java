@@ -305,7 +305,7 @@ public final class ServerClient {
                 : OptionalLong.empty();
     }
 
-    private static boolean repeatable(String method, String path) {
+    static boolean repeatable(String method, String path) {
         return method.equals("GET") || method.equals("PUT") || REPEATABLE.matcher(path).matches();
     }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +126,111 @@ class WaitingIT {
 
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(requests()).isLessThanOrEqualTo(2);
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void aFollowedArrayIsNotPolled() throws Exception {
+        String id =
+                submit(
+                        "{run: 'echo first; until [ -e %s/go ]; do sleep 0.1; done; printf last', gpus: 0, array: 0-2}"
+                                .formatted(folder));
+        Shell.Running logs = shell.start("logs", id, "-f");
+        TestWaits.await().until(() -> logs.out().toString().split("first", -1).length == 4);
+        long before = requests();
+        assertThat(direct().run("run", "--", "sleep", "2").code()).isZero();
+
+        // At most the reads that the last lines caused, and the request that waits.
+        assertThat(requests() - before).isLessThanOrEqualTo(5);
+        Files.createFile(folder.resolve("go"));
+        assertThat(logs.end().get().out().lines())
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(0, 1, 2)
+                                .flatMap(task ->
+                                        Stream.of("first", "last")
+                                                .map(line ->
+                                                        "[%s_%d] %s".formatted(id, task, line)))
+                                .toList());
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void everyAttemptOfEveryTaskIsShown() throws IOException {
+        Path job =
+                file(
+                        "{run: 'echo try$STOKER_ATTEMPT; exit 3', gpus: 0, array: 0-9, retries: {max: 1, backoff: {first: 1s}}}");
+
+        Shell.Ran ran = shell.run("submit", job.toString(), "-f");
+
+        assertThat(ran.out().lines().filter(line -> line.matches(".*_\\d] try[01]")))
+                .as(ran.out())
+                .hasSize(20)
+                .doesNotHaveDuplicates();
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void aFollowedServiceShowsWhatItsReplicasPrintWhileTheyStop() throws Exception {
+        submit(
+                """
+                kind: Service
+                name: web
+                replicas: 2
+                gpus: 0
+                run: |
+                  trap 'sleep 1; echo stopped; exit' TERM
+                  echo ready
+                  while :; do sleep 0.1; done
+                """);
+        Shell.Running logs = shell.start("logs", "service/web", "-f");
+        TestWaits.await().until(() -> logs.out().toString().split("ready", -1).length == 3);
+        long before = requests();
+        assertThat(direct().run("run", "--", "sleep", "2").code()).isZero();
+        assertThat(requests() - before).isLessThanOrEqualTo(5);
+
+        assertThat(direct().run("service", "delete", "web").code()).isZero();
+
+        assertThat(logs.end().get().out().lines().filter(line -> line.endsWith("] stopped")))
+                .hasSize(2);
+    }
+
+    private Path script() throws IOException {
+        return Files.writeString(
+                Files.createTempFile(folder, "job", ".sh"),
+                "#!/bin/sh\n#SBATCH --wait -o /dev/null\nsleep 1; exit 7\n");
+    }
+
+    @Test
+    void sbatchWaitsOverOneConnection() throws IOException {
+        Shell.Ran ran = shell.run("compat", "slurm", "--", "sbatch", script().toString());
+
+        assertThat(ran.code()).as(ran.err()).isEqualTo(7);
+        assertThat(requests()).isEqualTo(4);
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void sbatchWaitsOverOneConnectionOfCurl() throws Exception {
+        String line =
+                """
+                . "$0"
+                slurm_connection() { url=$SERVER user=$(id -un) zone=UTC cache=unused; }
+                slurm_command sbatch "$1"
+                """;
+        var builder =
+                new ProcessBuilder(
+                        "bash",
+                        "-c",
+                        line,
+                        Path.of("../deploy/slurm-commands.sh").toAbsolutePath().toString(),
+                        script().toString());
+        builder.environment().put("SERVER", "http://127.0.0.1:" + proxy.getLocalPort());
+        Process sbatch = builder.directory(folder.toFile()).redirectErrorStream(true).start();
+
+        assertThat(sbatch.inputReader().readAllAsString()).matches("Submitted batch job \\d+\n");
+        assertThat(sbatch.waitFor()).isEqualTo(7);
+        // curl may ask once more before it is ended.
+        assertThat(requests()).isBetween(2L, 3L);
         assertThat(connections).hasSize(1);
     }
 

@@ -7,7 +7,6 @@ import io.stoker.model.Command;
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
-import io.stoker.model.JobState;
 import io.stoker.model.Rejection.NotAdmitted.Rule;
 import io.stoker.model.StateImage;
 import io.stoker.model.feature.JobQueues;
@@ -202,13 +201,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
         if (!job.state().terminal()) {
             return new Reply.Later(id, "", "");
         }
-        int code =
-                controller
-                        .views()
-                        .tasksOf(job)
-                        .mapToInt(JobImage::exitCode)
-                        .reduce(job.exitCode(), Math::max);
-        return new Answer(job.state() == JobState.COMPLETED ? 0 : Math.clamp(code, 1, 255), "", "");
+        return new Answer(SlurmCommands.exitCode(controller.views(), job), "", "");
     }
 
     /// No job is made, so its number is 0.

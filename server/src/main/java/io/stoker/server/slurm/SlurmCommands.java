@@ -1,5 +1,7 @@
 package io.stoker.server.slurm;
 
+import io.stoker.model.JobImage;
+import io.stoker.model.JobState;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.http.ProblemException;
@@ -149,5 +151,12 @@ public final class SlurmCommands implements ScriptCommands {
 
     private static Answer printed(String output) {
         return new Answer(0, output, "");
+    }
+
+    /// {@return what `sbatch --wait` exits with after a job has ended}
+    public static int exitCode(Views views, JobImage job) {
+        int code =
+                views.tasksOf(job).mapToInt(JobImage::exitCode).reduce(job.exitCode(), Math::max);
+        return job.state() == JobState.COMPLETED ? 0 : Math.clamp(code, 1, 255);
     }
 }

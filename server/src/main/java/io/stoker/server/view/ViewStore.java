@@ -64,7 +64,7 @@ public final class ViewStore implements Views {
     private final Map<Integer, List<WorkerTotal>> totals = new ConcurrentHashMap<>();
     private final WantedDrains drains = new WantedDrains();
     private final WorkerWaits waits = new WorkerWaits();
-    private final Waiters waiters = new Waiters();
+    private final Waiters waiters = new Waiters(this::job);
     private final EstimateBoard estimates = new EstimateBoard();
     private final EventRing ring = new EventRing(10_000, HeapUse.limit(32 << 20));
     private final ProgressHistory progress = new ProgressHistory();

@@ -1,11 +1,13 @@
 package io.stoker.server.wait;
 
+import io.stoker.model.JobImage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 
 /// The requests that wait, by what they wait for. A change costs one look-up, and wakes only its
 /// own requests. Any thread may call, and only [Waiter#await] blocks.
@@ -21,7 +23,9 @@ public final class Waiters {
         /// New output of a job, as its node reports it.
         OUTPUT,
         /// A new stream of a node, whose agent may have forgotten the logs that it watched.
-        NODE
+        NODE,
+        /// A change in one of the [ChangeFeeds].
+        FEED
     }
 
     private record Key(Change change, long id) {}
@@ -29,6 +33,17 @@ public final class Waiters {
     private final Map<Key, Set<Waiter>> byKey = new ConcurrentHashMap<>();
     private final Set<Waiter> all = ConcurrentHashMap.newKeySet();
     private final Semaphore places = new Semaphore(MAX_WAITERS);
+
+    private final ChangeFeeds feeds = new ChangeFeeds();
+    private final LongFunction<Optional<JobImage>> jobs;
+
+    public Waiters(LongFunction<Optional<JobImage>> jobs) {
+        this.jobs = jobs;
+    }
+
+    public ChangeFeeds feeds() {
+        return feeds;
+    }
 
     /// {@return a waiter that the caller closes; empty while [#MAX_WAITERS] are open}
     public Optional<Waiter> open() {
@@ -42,12 +57,24 @@ public final class Waiters {
 
     /// Call it after the change can be read.
     public void wake(Change change, long id) {
+        if (feeds.isUsed() && change == Change.NODE) {
+            feeds.clear().forEach(feed -> wakeOwn(Change.FEED, feed));
+        } else if (feeds.isUsed()) {
+            jobs.apply(id)
+                    .ifPresent(
+                            job -> feeds.note(job).ifPresent(feed -> wakeOwn(Change.FEED, feed)));
+        }
+        wakeOwn(change, id);
+    }
+
+    private void wakeOwn(Change change, long id) {
         if (!byKey.isEmpty()) {
             byKey.getOrDefault(new Key(change, id), Set.of()).forEach(Waiter::wake);
         }
     }
 
     public void wakeAll() {
+        feeds.clear();
         all.forEach(Waiter::wake);
     }
 

@@ -215,6 +215,9 @@ final class ApiTour {
                 GET /api/v1/jobs/7/logs
                 GET /api/v1/jobs/1/lines
                 GET /api/v1/jobs/7/lines
+                GET /api/v1/jobs/1/log-changes => /reset /ended /items
+                GET /api/v1/services/none/log-changes
+                GET /api/v1/sbatch-waits/unknown
                 GET /api/v1/jobs/1/series
                 GET /api/v1/jobs/1/efficiency
                 GET /api/v1/jobs/7/efficiency

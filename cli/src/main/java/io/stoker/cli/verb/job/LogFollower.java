@@ -6,18 +6,13 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.log.LineChoice;
+import io.stoker.cli.verb.log.LinePages;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Prints a job's log as it grows, attempt after attempt, until the job has ended.
 final class LogFollower {
@@ -42,8 +37,12 @@ final class LogFollower {
         return read(() -> pages.next(follow));
     }
 
-    /// A log that cannot be read for a moment must not hide how its job ends.
     private boolean read(Supplier<Boolean> page) {
+        return read(reconnect, page);
+    }
+
+    /// A log that cannot be read for a moment must not hide how its job ends.
+    static boolean read(Reconnect reconnect, Supplier<Boolean> page) {
         try {
             return reconnect.read(page);
         } catch (ClientException failure) {
@@ -57,64 +56,21 @@ final class LogFollower {
 
     /// Follows a service's replicas, also later ones, until the service is deleted.
     void followService(String name, LineChoice choice) throws IOException {
-        Map<String, Long> attempts = new HashMap<>();
-        Map<String, LinePages> open = new LinkedHashMap<>();
-        boolean exists = true;
-        while (exists && !session.out().checkError()) {
-            exists = reconnect.read(() -> JobNames.exists(() -> client.services().get(name)));
-            printNew(
-                    reconnect.read(() -> LogSource.replicas(client, name)), choice, attempts, open);
-            watch.pause();
-        }
-    }
-
-    /// A log is read to its end once its attempt is over, and then no more.
-    private void printNew(
-            List<LogSource> sources,
-            LineChoice choice,
-            Map<String, Long> attempts,
-            Map<String, LinePages> open) {
-        Set<String> gone = new LinkedHashSet<>(open.keySet());
-        for (LogSource source : sources) {
-            String id = source.id();
-            gone.remove(id);
-            if (source.attempt() > attempts.getOrDefault(id, 0L)) {
-                attempts.put(id, source.attempt());
-                var pages = new LinePages(client, session, id, source.attempt(), choice);
-                drain(open.put(id, pages.labelled(source.kind())), false);
-            }
-            drain(source.runs() ? open.get(id) : open.remove(id), source.runs());
-        }
-        gone.forEach(id -> drain(open.remove(id), false));
+        new GroupFollower(reconnect, session, choice, "job")
+                .follow(
+                        (query, millis) ->
+                                client.services().awaitLogChanges(name, query, millis).value(),
+                        () -> !JobNames.exists(() -> client.services().get(name)),
+                        () -> LogSource.replicas(client, name));
     }
 
     private int followTasks(String id, LineChoice choice) throws IOException {
-        Map<String, Long> attempts = new HashMap<>();
-        Map<String, LinePages> open = new LinkedHashMap<>();
-        while (!session.out().checkError()) {
-            long millis = watch.nextPauseMillis();
-            Job array =
-                    reconnect.read(() -> client.jobs().await(id, WaitHeaders.END, millis)).value();
-            boolean held = client.connection().waitedMillis().orElse(0) > 0;
-            printNew(reconnect.read(() -> LogSource.tasks(client, id)), choice, attempts, open);
-            if (JobWatch.ended(array)) {
-                session.out().flush();
-                return watch.exitCode(array);
-            }
-            if (!held) {
-                watch.pause();
-            }
-        }
-        return ExitCode.OK;
-    }
-
-    private void drain(@Nullable LinePages pages, boolean follow) {
-        while (pages != null && next(pages, follow)) {
-            watch.quicken();
-            if (follow) {
-                return; // A task that prints without pause must not hide the others.
-            }
-        }
+        new GroupFollower(reconnect, session, choice, "task")
+                .follow(
+                        (query, millis) -> client.jobs().awaitLogChanges(id, query, millis).value(),
+                        () -> JobWatch.ended(client.jobs().get(id).value()),
+                        () -> LogSource.tasks(client, id));
+        return session.out().checkError() ? ExitCode.OK : watch.exitCode(job(id));
     }
 
     /// Follows a job that was just submitted, from its first attempt.

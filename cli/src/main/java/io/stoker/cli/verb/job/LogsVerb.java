@@ -10,6 +10,8 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.log.LineChoice;
+import io.stoker.cli.verb.log.LinePages;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.BeginTimes;

@@ -11,6 +11,7 @@ import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.attach.JobInput;
 import io.stoker.cli.verb.attach.RemoteCommand;
+import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;

@@ -21,6 +21,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
+import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.service.ServiceVerb;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;

@@ -27,9 +27,11 @@ public final class SlurmRoutes implements ResourceApi {
     private static final List<String> COMMANDS = SlurmOptions.COMMANDS;
 
     private final SlurmCommands commands;
+    private final SbatchWaits waits;
 
     public SlurmRoutes(Controller controller) {
         this.commands = new SlurmCommands(controller);
+        this.waits = new SbatchWaits(controller.views());
     }
 
     @Override
@@ -47,7 +49,14 @@ public final class SlurmRoutes implements ResourceApi {
                                 "the calling user; only that user's jobs are changed")
                         .paced()
                         .takes(SlurmRequest.class)
-                        .replies(SlurmReply.class));
+                        .replies(SlurmReply.class),
+                Route.get(
+                                "/api/v1/sbatch-waits/{key}",
+                                "jobs",
+                                "Waits for the job of the `sbatch --wait` command that sent this key",
+                                waits::await)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER));
     }
 
     private Reply answer(Request request) {
@@ -58,7 +67,7 @@ public final class SlurmRoutes implements ResourceApi {
                     "expected one of %s, found %s".formatted(String.join(", ", COMMANDS), command));
         }
         if (request.header("content-type").filter(SlurmWire.MEDIA_TYPE::equals).isPresent()) {
-            return new SlurmWordsBody(request).answer(commands);
+            return new SlurmWordsBody(request).answer(commands, waits);
         }
         if (command.equals("sbatch")) {
             throw Problem.parameter(

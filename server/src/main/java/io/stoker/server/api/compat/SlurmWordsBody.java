@@ -47,12 +47,22 @@ final class SlurmWordsBody {
         }
     }
 
-    Reply answer(ScriptCommands commands) {
+    Reply answer(ScriptCommands commands, SbatchWaits waits) {
         ScriptCommands.Reply reply;
         try {
             reply = commands.answer(question());
+            // The client may have guessed which word names the script, which saves a request.
+            if (reply instanceof Wants(String file)
+                    && fields.containsKey("guessed-text")
+                    && file.equals(text("guessed-file"))) {
+                fields.put("script", fields.get("guessed-text"));
+                reply = commands.answer(question());
+            }
         } catch (CharacterCodingException noText) {
             reply = new NeedsClient();
+        }
+        if (reply instanceof Later(long id, _, _) && text("held").equals("true")) {
+            waits.remember(IdempotencyKeys.own(request, text("key")), id);
         }
         return switch (reply) {
             case Answer(int code, String output, String errors, long id) ->
@@ -70,11 +80,14 @@ final class SlurmWordsBody {
 
     /// The audit log names a new job by its `Location`.
     private Reply reply(SlurmWire wire, long jobId) {
-        Reply.Full reply =
-                request.prefers(SlurmWire.MEDIA_TYPE)
-                        ? Reply.text(SlurmWire.MEDIA_TYPE, wire.text())
-                        : Reply.json(200, wire.text());
+        Reply.Full reply = reply(request, wire);
         return jobId == 0 ? reply : reply.with("Location", "/api/v1/jobs/" + jobId);
+    }
+
+    static Reply.Full reply(Request request, SlurmWire wire) {
+        return request.prefers(SlurmWire.MEDIA_TYPE)
+                ? Reply.text(SlurmWire.MEDIA_TYPE, wire.text())
+                : Reply.json(200, wire.text());
     }
 
     private Question question() throws CharacterCodingException {

@@ -26,14 +26,21 @@ public final class JobWait implements AutoCloseable {
     private long waitedNanos;
 
     public JobWait(Request request, Views views) {
+        this(request, views, JobNumbers.of(request, views));
+    }
+
+    /// @param jobId 0 for a request that waits for several jobs
+    public JobWait(Request request, Views views, long jobId) {
         this.request = request;
         this.views = views;
         this.led = views.ready();
         long millis = millis(request);
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        this.jobId = JobNumbers.of(request, views);
+        this.jobId = jobId;
         Optional<Long> arrayId =
-                millis == 0 ? Optional.empty() : job().spec().task().map(task -> task.arrayId());
+                millis == 0 || jobId == 0
+                        ? Optional.empty()
+                        : job().spec().task().map(task -> task.arrayId());
         this.waiter = millis == 0 ? Optional.empty() : views.waiters().open();
         subscribe(Change.JOB, jobId);
         // A task that never started ends by an event of its array.
@@ -56,7 +63,7 @@ public final class JobWait implements AutoCloseable {
     }
 
     /// {@return the job once it has reached what the request waits for, or the wait is over}
-    JobImage reached() {
+    public JobImage reached() {
         Predicate<JobImage> goal = goal(request.header(WaitHeaders.FOR).orElse(WaitHeaders.END));
         JobImage job = job();
         while (!job.state().terminal() && !goal.test(job) && await(Long.MAX_VALUE)) {

@@ -389,7 +389,8 @@ final class LineReads {
                                 ? new JobShape(controller.views(), controller.now())
                                         .full(job)
                                         .status()
-                                : null));
+                                : null,
+                        waits ? read.told() : null));
     }
 
     private static LogLines.Line line(Read read, MergedLines.RankLine one) {

@@ -2,6 +2,7 @@ package io.stoker.server.api.log;
 
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.LogPieces;
+import io.stoker.api.stream.LogChanges;
 import io.stoker.model.AccessRole;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.resource.ResourceApi;
@@ -18,12 +19,14 @@ public final class LogRoutes implements ResourceApi {
     private final LogReads logs;
     private final LineReads lines;
     private final LogDownload download;
+    private final ChangeReads changes;
 
     public LogRoutes(Controller controller) {
         this.views = controller.views();
         this.logs = new LogReads(controller);
         this.lines = new LineReads(controller);
         this.download = new LogDownload(controller);
+        this.changes = new ChangeReads(views);
     }
 
     @Override
@@ -80,6 +83,24 @@ public final class LogRoutes implements ResourceApi {
                                 "follow",
                                 "boolean",
                                 "holds back an incomplete last line until it ends")
-                        .replies(LogLines.class));
+                        .replies(LogLines.class),
+                changes(
+                        "/api/v1/jobs/{id}",
+                        TAG,
+                        "Which tasks of an array have more to read",
+                        changes::ofArray),
+                changes(
+                        "/api/v1/services/{name}",
+                        "services",
+                        "Which replicas have more to read",
+                        changes::ofService));
+    }
+
+    private static Route changes(String path, String tag, String summary, Route.Handler handler) {
+        return Route.get(path + "/log-changes", tag, summary, handler)
+                .needs(AccessRole.VIEWER)
+                .from(Route.Source.LEADER)
+                .query("cursor", "string", "continues where an earlier response ended")
+                .replies(LogChanges.class);
     }
 }

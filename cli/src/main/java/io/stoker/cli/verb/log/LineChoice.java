@@ -1,4 +1,4 @@
-package io.stoker.cli.verb.job;
+package io.stoker.cli.verb.log;
 
 import io.stoker.client.Query;
 
@@ -9,10 +9,10 @@ import io.stoker.client.Query;
 /// @param since how long ago, or a time; empty for all
 /// @param pattern regular expression that they must have in them; empty for all
 /// @param form how each is shown
-record LineChoice(String ranks, long tailLines, String since, String pattern, Form form) {
+public record LineChoice(String ranks, long tailLines, String since, String pattern, Form form) {
 
     /// How a line is shown.
-    enum Form {
+    public enum Form {
         /// As it was printed, with its rank where there are several.
         TEXT,
         /// The same, with the time before it.
@@ -22,17 +22,17 @@ record LineChoice(String ranks, long tailLines, String since, String pattern, Fo
     }
 
     /// Everything, as it was printed.
-    static final LineChoice ALL = new LineChoice("", 0, "", "", Form.TEXT);
+    public static final LineChoice ALL = new LineChoice("", 0, "", "", Form.TEXT);
 
     /// {@return the same of these ranks only}
-    LineChoice ofRanks(String value) {
+    public LineChoice ofRanks(String value) {
         return new LineChoice(value, tailLines, since, pattern, form);
     }
 
     /// {@return the choice as parameters of a request}
     ///
     /// @param attempt its number, 0 for the newest
-    Query query(long attempt) {
+    public Query query(long attempt) {
         return Query.NONE
                 .with("attempt", attempt == 0 ? null : attempt)
                 .with("rank", ranks.isEmpty() ? null : ranks)

@@ -1,4 +1,4 @@
-package io.stoker.cli.verb.job;
+package io.stoker.cli.verb.log;
 
 import io.stoker.api.job.JobStatus;
 import io.stoker.api.job.LogLines;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /// Reads the lines of one attempt page by page, and prints them. Lines of several ranks carry their
 /// rank; those of one are printed as they are.
-final class LinePages {
+public final class LinePages {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
@@ -41,12 +41,14 @@ final class LinePages {
     private boolean open;
     private boolean known;
     private boolean more;
+    private boolean watched;
     private Optional<JobStatus> end = Optional.empty();
     private String missing = "";
 
     /// @param attempt its number, 0 for the newest
     /// @param choice `tailLines` of the past are printed first
-    LinePages(StokerClient client, Session session, String jobId, long attempt, LineChoice choice) {
+    public LinePages(
+            StokerClient client, Session session, String jobId, long attempt, LineChoice choice) {
         this.client = client;
         this.session = session;
         this.choice = choice;
@@ -55,7 +57,7 @@ final class LinePages {
     }
 
     /// {@return these pages, whose lines now carry the id of their task or replica}
-    LinePages labelled(String kind) {
+    public LinePages labelled(String kind) {
         sourceKind = kind;
         return this;
     }
@@ -68,19 +70,31 @@ final class LinePages {
     ///
     /// @param follow whether lines without an end wait for it
     /// @return whether there was anything, or there is more
-    boolean next(boolean follow) {
+    public boolean next(boolean follow) {
         return print(client.jobs().lines(jobId, place(follow)), follow);
     }
 
     /// Waits until there is something new or the log is complete, and prints it.
     ///
     /// @return whether there was anything, or there is more
-    boolean await() {
+    public boolean await() {
         return print(client.jobs().awaitLines(jobId, place(true), Long.MAX_VALUE), true);
     }
 
+    /// Prints what is new, and has the log's node report what follows.
+    ///
+    /// @return whether there was anything, or there is more
+    public boolean watch() {
+        return print(client.jobs().awaitLines(jobId, place(true), 1), true);
+    }
+
+    /// {@return whether all is printed, and the controller will tell when there is more}
+    public boolean isWatched() {
+        return watched && !more;
+    }
+
     /// {@return the job's status at the log's end, once [#await] has printed the last line}
-    Optional<JobStatus> end() {
+    public Optional<JobStatus> end() {
         return end;
     }
 
@@ -123,6 +137,7 @@ final class LinePages {
         known |= !page.items().isEmpty() || silent < page.ranks();
         cursor = page.cursor();
         more = page.more();
+        watched = Boolean.TRUE.equals(page.watched());
         return more || !page.items().isEmpty();
     }
 
@@ -136,7 +151,7 @@ final class LinePages {
     }
 
     /// Prints what there is, and not what a running job goes on to print meanwhile.
-    void printPast() {
+    public void printPast() {
         do {
             next(false);
         } while (more && !session.out().checkError());
@@ -149,17 +164,17 @@ final class LinePages {
     }
 
     /// {@return whether any rank has a log}
-    boolean known() {
+    public boolean known() {
         return known;
     }
 
     /// {@return why a rank has none, empty when nobody said}
-    String missing() {
+    public String missing() {
         return missing;
     }
 
     /// Ends a line that has not ended.
-    void finishLine() {
+    public void finishLine() {
         if (open) {
             session.out().println();
             open = false;

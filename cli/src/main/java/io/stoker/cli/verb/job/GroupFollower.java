@@ -1,0 +1,196 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.api.stream.LogChanges;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.log.LineChoice;
+import io.stoker.cli.verb.log.LinePages;
+import io.stoker.client.Query;
+import io.stoker.client.wire.ClientException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Prints the logs of an array's tasks or a service's replicas as they grow. The controller tells
+/// which of them changed. One before 0.5.0 cannot, so all are read again after a pause.
+final class GroupFollower {
+    private final Reconnect reconnect;
+    private final Session session;
+    private final LineChoice choice;
+    private final String kind;
+    private final JobWatch watch;
+
+    /// The newest state of each job that had an attempt.
+    private final Map<String, LogSource> known = new HashMap<>();
+
+    private final Map<String, List<Log>> open = new LinkedHashMap<>();
+
+    /// The jobs whose logs are to be read without another word from the controller.
+    private final Set<String> due = new LinkedHashSet<>();
+
+    private String cursor = "";
+    private boolean told = true;
+    private boolean listed;
+
+    /// One request for the changes of the group.
+    interface Changes {
+        LogChanges await(Query query, long millis);
+    }
+
+    private record Log(long attempt, LinePages pages) {}
+
+    /// @param kind as in [LogSource]
+    GroupFollower(Reconnect reconnect, Session session, LineChoice choice, String kind) {
+        this.reconnect = reconnect;
+        this.session = session;
+        this.choice = choice;
+        this.kind = kind;
+        this.watch = new JobWatch(reconnect.client(), session);
+    }
+
+    /// Returns when the group has ended and its logs are complete, or nobody reads the output.
+    void follow(Changes changes, BooleanSupplier hasEnded, Supplier<List<LogSource>> all)
+            throws IOException {
+        boolean ended = false;
+        while (!ended && !session.out().checkError()) {
+            Optional<LogChanges> news = await(changes);
+            ended =
+                    news.map(LogChanges::ended)
+                            .orElseGet(() -> reconnect.read(hasEnded::getAsBoolean));
+            if (news.map(LogChanges::reset).orElse(true)) {
+                replace(reconnect.read(all));
+            } else {
+                news.get()
+                        .items()
+                        .forEach(one ->
+                                note(new LogSource(kind, one.name(), one.attempt(), one.state())));
+            }
+            if (!readDue(ended) && !ended && !told) {
+                watch.pause();
+            }
+        }
+        // Workers that are told to stop go on printing.
+        while (!open.isEmpty() && !session.out().checkError()) {
+            due.addAll(open.keySet());
+            if (!readDue(true) && !open.isEmpty()) {
+                watch.pause();
+            }
+        }
+    }
+
+    /// {@return empty from a controller that cannot tell}
+    private Optional<LogChanges> await(Changes changes) throws IOException {
+        if (!told) {
+            return Optional.empty();
+        }
+        long millis = due.isEmpty() ? Long.MAX_VALUE : watch.nextPauseMillis();
+        Query query = Query.NONE.with("cursor", cursor.isEmpty() ? null : cursor);
+        try {
+            LogChanges news = reconnect.read(() -> changes.await(query, millis));
+            if (listed && !news.ended() && news.items().isEmpty()) {
+                watch.pauseUnlessHeld();
+            }
+            cursor = news.cursor();
+            return Optional.of(news);
+        } catch (ClientException refused) {
+            if (refused.kind() != ClientException.Kind.NOT_FOUND) {
+                throw refused;
+            }
+            told = false;
+            return Optional.empty();
+        }
+    }
+
+    /// A job that is no longer listed has ended.
+    private void replace(List<LogSource> sources) {
+        open.keySet()
+                .forEach(id ->
+                        known.put(
+                                id,
+                                new LogSource(
+                                        kind,
+                                        id,
+                                        Objects.requireNonNull(known.get(id)).attempt(),
+                                        "")));
+        due.addAll(open.keySet());
+        sources.forEach(this::note);
+        listed = true;
+    }
+
+    /// Opens every attempt that began while this follows, however briefly it ran.
+    private void note(LogSource source) {
+        String id = source.id();
+        long last =
+                known.containsKey(id)
+                        ? known.get(id).attempt()
+                        : listed ? 0 : Math.max(0, source.attempt() - 1);
+        if (source.attempt() < Math.max(1, last)) {
+            return;
+        }
+        known.put(id, source);
+        for (long attempt = last + 1; attempt <= source.attempt(); attempt++) {
+            var pages = new LinePages(reconnect.client(), session, id, attempt, choice);
+            open.computeIfAbsent(id, _ -> new ArrayList<>())
+                    .add(new Log(attempt, pages.labelled(kind)));
+        }
+        if (open.containsKey(id)) {
+            due.add(id);
+        }
+    }
+
+    /// Reads one page of a running job, so that one that prints without pause hides no others.
+    ///
+    /// @return whether anything was printed
+    private boolean readDue(boolean ended) {
+        boolean moved = false;
+        for (String id : List.copyOf(due)) {
+            due.remove(id);
+            LogSource job = Objects.requireNonNull(known.get(id));
+            List<Log> logs = Objects.requireNonNull(open.get(id));
+            for (Log log : List.copyOf(logs)) {
+                boolean over = ended || !job.runs() || log.attempt() < job.attempt();
+                Page page = read(log.pages(), over);
+                moved |= page.moved();
+                if (page.last()) {
+                    logs.remove(log);
+                } else if (over || !page.watched()) {
+                    due.add(id);
+                }
+            }
+            if (logs.isEmpty()) {
+                open.remove(id);
+            }
+            if (session.out().checkError()) {
+                break;
+            }
+        }
+        if (moved) {
+            watch.quicken();
+        }
+        return moved;
+    }
+
+    private record Page(boolean moved, boolean last, boolean watched) {}
+
+    private Page read(LinePages pages, boolean over) {
+        boolean moved = false;
+        boolean more;
+        do {
+            more = LogFollower.read(reconnect, () -> told ? pages.watch() : pages.next(!over));
+            moved |= more;
+        } while (more && over && pages.end().isEmpty() && !session.out().checkError());
+        // Without this header, the log could not be read, or the controller is older.
+        boolean answered = reconnect.client().connection().waitedMillis().isPresent();
+        return new Page(
+                moved, pages.end().isPresent() || !answered && over, answered && pages.isWatched());
+    }
+}
