@@ -93,7 +93,7 @@ class Transport:
         wait: float = 0,
         goal: str = "end",
     ) -> Any:
-        """With `wait`, the controller holds a read for up to so many seconds, until its job reaches `goal` or prints."""
+        """The controller holds a read for up to `wait` seconds, until its job reaches `goal` or has new lines."""
         headers = {"Accept": "application/json"}
         if wait > 0:
             headers["Stoker-Wait-Millis"] = str(int(1000 * min(wait, _WAIT_SECONDS)))
