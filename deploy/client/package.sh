@@ -9,7 +9,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 mkdir -p "$work/$top"/{bin,lib}
-cp "$build"/lib/*.jar "$source/java.options" "$work/$top/lib/"
+cp "$build"/lib/*.jar "$source"/{java.options,cache.options,cache.sh} "$work/$top/lib/"
+cat "$work/$top"/lib/* | sha256sum | cut -c-12 >"$work/build"
+mv "$work/build" "$work/$top/lib/"
 [ ! -s "$build/commit" ] || echo "\"-Dstoker.commit=$(<"$build/commit")\"" >>"$work/$top/lib/java.options"
 cd "$work"
 cp "$source/../../LICENSE" "$top/"

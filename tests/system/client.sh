@@ -1,6 +1,6 @@
 #!/bin/bash
 # The portable client's archive, unpacked and run with only BusyBox's shell and tools.
-# piece: all 30s shared
+# piece: all 60s shared
 # needs: python3 python3
 # needs: busybox busybox-static
 set -euo pipefail

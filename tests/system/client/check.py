@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -46,7 +47,7 @@ class ClientTest(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.home = Path(folder.name)
         self.env = {name: value for name, value in os.environ.items() if not name.startswith(("XDG_", "STOKER_"))}
-        self.env.update(HOME=folder.name, USERPROFILE=folder.name, STOKER_SIGN_IN_SOCKET="none")
+        self.env.update(HOME=folder.name, USERPROFILE=folder.name, STOKER_SIGN_IN_SOCKET="none", STOKER_TRAIN="no")
         server = ThreadingHTTPServer(("127.0.0.1", 0), Recorder)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         self.addCleanup(server.server_close)
@@ -91,6 +92,75 @@ class ClientTest(unittest.TestCase):
             self.assertNotIn(b"typed", read_until(ours, b"recorded"))
         os.close(ours)
         self.assertEqual(POSTED.pop()[1]["value"], "typed")
+
+    def uses_cache(self) -> bool:
+        """Whether the command's classes came from a cache. It must print nothing about one."""
+        self.env["STOKER_JAVA_OPTS"] = "-Xlog:class+load:file=classes::filecount=0"
+        self.assertRegex(self.stoker("--version"), r"\Astoker [^\n]*\n\Z")
+        return "io.stoker.cli.Main source: shared objects file" in (self.home / "classes").read_text()
+
+    @unittest.skipIf(os.name == "nt", "has no start-up cache")
+    def test_makes_checks_and_renews_its_start_up_cache(self) -> None:
+        folder = self.home / ".cache/stoker-client"
+        self.assertFalse(self.uses_cache())
+        self.assertEqual(list(folder.iterdir()), [])
+        for age in (1, 2, 3):
+            (folder / f"{age}.aot").touch()
+            os.utime(folder / f"{age}.aot", (0, time.time() - age * 86_400))
+
+        del self.env["STOKER_TRAIN"]
+        together = [subprocess.Popen([*COMMAND, "--version"], env=self.env, stdout=subprocess.PIPE) for _ in range(3)]
+        self.assertEqual([one.communicate()[0][:6] for one in together], [b"stoker"] * 3)
+        wait_until_removed(folder / "3.aot")
+        [cache] = folder.glob("*-*.aot")
+        [today] = folder.glob("*.aot.*")
+        self.assertTrue((folder / "2.aot").exists())
+        self.assertTrue(self.uses_cache())
+        self.test_signs_in_and_submits()
+
+        for shared, mode in ((folder, 0o770), (folder, 0o1777), (folder.parent, 0o707), (self.home, 0o770)):
+            shared.chmod(mode)
+            self.assertFalse(self.uses_cache(), shared)
+            shared.chmod(0o700)
+        self.env["STOKER_JAVA_OPTS"] = "-Xshare:off"
+        self.stoker("--version")
+
+        whole = cache.read_bytes()
+        middle = len(whole) // 2
+        for damaged in (b"", whole[:middle], whole[:middle] + b"x" * 65_536 + whole[middle + 65_536 :]):
+            cache.write_bytes(damaged)
+            self.assertFalse(self.uses_cache())
+        # The next day.
+        today.unlink()
+        (folder / "3.aot").touch()
+        os.utime(folder / "3.aot", (0, 0))
+        self.stoker("--version")
+        wait_until_removed(folder / "3.aot")
+        self.assertTrue(self.uses_cache())
+
+        other = self.home / "other/bin/java"
+        other.parent.mkdir(parents=True)
+        other.write_text(f'#!/bin/sh\nexec "{self.env["JAVA_HOME"]}/bin/java" "$@"\n')
+        other.chmod(0o700)
+        self.env.update(JAVA_HOME=str(self.home / "other"), STOKER_TRAIN="no")
+        self.assertFalse(self.uses_cache())
+
+    @unittest.skipIf(os.name == "nt", "has no start-up cache")
+    def test_runs_without_a_home_for_its_cache(self) -> None:
+        del self.env["STOKER_TRAIN"]
+        (self.home / "file").touch()
+        for name in ("missing", "file"):
+            self.env["HOME"] = str(self.home / name)
+            self.assertFalse(self.uses_cache())
+        del self.env["HOME"]
+        self.assertFalse(self.uses_cache())
+        self.assertFalse((self.home / "missing").exists())
+
+
+def wait_until_removed(old_cache: Path) -> None:
+    """The suite's timeout ends the wait."""
+    while old_cache.exists():
+        time.sleep(0.1)
 
 
 def read_until(terminal: int, end: bytes) -> bytes:
