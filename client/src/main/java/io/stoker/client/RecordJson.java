@@ -33,7 +33,8 @@ public final class RecordJson {
             Constructor<?> constructor,
             RecordComponent[] components,
             String[] names,
-            Type[] types) {
+            Type[] types,
+            @Nullable Object[] missing) {
         static Layout of(Class<?> type) {
             RecordComponent[] components = type.getRecordComponents();
             Class<?>[] types = new Class<?>[components.length];
@@ -42,8 +43,12 @@ public final class RecordJson {
             Arrays.setAll(names, i -> name(components[i]));
             Type[] generic = new Type[components.length];
             Arrays.setAll(generic, i -> components[i].getGenericType());
+            // Most fields of a list's items are missing, so their values are made once.
+            @Nullable Object[] missing = new Object[components.length];
+            Arrays.setAll(missing, i -> value(Json.NULL, generic[i], false));
             try {
-                return new Layout(type.getDeclaredConstructor(types), components, names, generic);
+                return new Layout(
+                        type.getDeclaredConstructor(types), components, names, generic, missing);
             } catch (NoSuchMethodException impossible) {
                 throw new IllegalStateException(impossible);
             }
@@ -63,14 +68,14 @@ public final class RecordJson {
 
     private static <T> T read(Json json, Class<T> type, boolean request) {
         Layout layout = LAYOUTS.get(type);
-        @Nullable Object[] values = new Object[layout.components().length];
+        @Nullable Object[] values = layout.missing().clone();
+        String[] names = layout.names();
         Map<String, Json> members = json.fields();
         for (int i = 0; i < values.length; i++) {
-            values[i] =
-                    value(
-                            members.getOrDefault(layout.names()[i], Json.NULL),
-                            layout.types()[i],
-                            request);
+            Json member = members.get(names[i]);
+            if (member != null || request) {
+                values[i] = value(member == null ? Json.NULL : member, layout.types()[i], request);
+            }
         }
         try {
             return type.cast(layout.constructor().newInstance(values));

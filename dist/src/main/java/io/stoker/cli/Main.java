@@ -10,6 +10,7 @@ import io.stoker.spec.text.OwnEnvironment;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -30,6 +31,7 @@ public final class Main {
 
     /// Runs one command line and ends the process with its exit code.
     public static void main(String[] words) {
+        loadBigDecimal();
         PrintStream out = stream(FileDescriptor.out, false);
         PrintStream err = stream(FileDescriptor.err, true);
         Map<String, String> properties = new LinkedHashMap<>();
@@ -64,6 +66,15 @@ public final class Main {
         if (code != ExitCode.OK || Thread.activeCount() > 1) {
             System.exit(code);
         }
+    }
+
+    /// Reading JSON needs BigDecimal, which first computes large tables; another core can do that
+    /// meanwhile. The thread is outside the group that `main` counts.
+    private static void loadBigDecimal() {
+        Thread.ofPlatform()
+                .group(Thread.currentThread().getThreadGroup().getParent())
+                .daemon()
+                .start(() -> BigDecimal.ONE.signum());
     }
 
     private static PrintStream stream(FileDescriptor descriptor, boolean flushing) {

@@ -49,10 +49,17 @@ public record Address(String host, int port) {
 
     /// {@return whether only this machine can reach it}
     public boolean loopback() {
+        // This is a verb's first lookup of a name, which searches every jar of the thread's class
+        // loader for a resolver. Stoker has none.
+        Thread thread = Thread.currentThread();
+        ClassLoader usual = thread.getContextClassLoader();
+        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
         try {
             return InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException unknown) {
             return false;
+        } finally {
+            thread.setContextClassLoader(usual);
         }
     }
 

@@ -3,7 +3,6 @@ package io.stoker.cli.output;
 import io.stoker.model.reason.Plural;
 import java.math.BigDecimal;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
@@ -52,9 +51,7 @@ public final class Cells {
 
     /// {@return an RFC 3339 time on this machine's clock}
     public static String time(@Nullable String time) {
-        return instant(time)
-                .map(at -> Spans.time(at, Instant.now(), ZoneId.systemDefault()))
-                .orElse("");
+        return instant(time).map(Spans::time).orElse("");
     }
 
     /// {@return how long ago an RFC 3339 time is}

@@ -278,7 +278,11 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
                                                 column.title(), column.right(), column.paint()))
                                 .toList());
         for (T item : items) {
-            table.row(shown.stream().map(column -> dashed(column.text(item))).toList());
+            List<String> cells = new ArrayList<>(shown.size());
+            for (Column<T> column : shown) {
+                cells.add(dashed(column.text(item)));
+            }
+            table.row(cells);
         }
         int columnsOfTerminal =
                 session.terminal().outInteractive() && !wide ? session.terminal().columns() : 0;
@@ -317,7 +321,7 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         if (total > shown) {
             session.out().flush();
             session.say(
-                    "note: %d of %d are shown; raise --limit, or narrow the list"
+                    "note: %s of %s are shown; raise --limit, or narrow the list"
                             .formatted(shown, total));
         }
     }

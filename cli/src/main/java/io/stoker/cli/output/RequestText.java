@@ -17,7 +17,11 @@ public final class RequestText {
     /// @param request the API's notation, such as `16x8 H100` or `1x2 cpu + 4x1`
     /// @param virtual whether its GPUs are slots without a device
     public static String of(@Nullable String request, boolean virtual) {
-        return Stream.of(BETWEEN_ROLES.split(Cells.text(request)))
+        String text = Cells.text(request);
+        if (!text.contains(" + ")) {
+            return role(text, virtual);
+        }
+        return Stream.of(BETWEEN_ROLES.split(text))
                 .map(role -> role(role, virtual))
                 .collect(Collectors.joining(" + "));
     }

@@ -3,7 +3,6 @@ package io.stoker.cli.output;
 import io.stoker.spec.document.Quantities;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 
 /// Spans and points of time as people write and read them.
 public final class Spans {
@@ -50,15 +49,15 @@ public final class Spans {
     }
 
     /// {@return the time of day here, with the date when it is not today's}
-    public static String time(Instant at, Instant now, ZoneId zone) {
-        LocalDateTime local = LocalDateTime.ofInstant(at, zone);
+    public static String time(Instant at) {
+        LocalDateTime local = LocalZone.at(at);
         String clock =
                 twoDigits(local.getHour())
                         + ":"
                         + twoDigits(local.getMinute())
                         + ":"
                         + twoDigits(local.getSecond());
-        return local.toLocalDate().equals(LocalDateTime.ofInstant(now, zone).toLocalDate())
+        return local.toLocalDate().equals(LocalZone.at(Instant.now()).toLocalDate())
                 ? clock
                 : local.toLocalDate() + " " + clock;
     }

@@ -40,7 +40,9 @@ public final class Table {
             throw new IllegalArgumentException(
                     "expected %d cells, found %d".formatted(headings.size(), cells.size()));
         }
-        rows.add(cells.stream().map(Table::printable).toList());
+        List<String> row = new ArrayList<>(cells);
+        row.replaceAll(Table::printable);
+        rows.add(row);
     }
 
     /// Prints headings and rows.
@@ -98,11 +100,14 @@ public final class Table {
 
     /// A name that a user chose must not move the cursor of whoever lists it.
     public static String printable(String text) {
-        StringBuilder out = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            out.append(Character.isISOControl(c) ? '?' : c);
+        char[] chars = text.toCharArray();
+        boolean changed = false;
+        for (int i = 0; i < chars.length; i++) {
+            if (Character.isISOControl(chars[i])) {
+                chars[i] = '?';
+                changed = true;
+            }
         }
-        return out.toString();
+        return changed ? new String(chars) : text;
     }
 }

@@ -8,6 +8,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.LocalZone;
 import io.stoker.client.Items;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
@@ -102,11 +103,7 @@ public final class ListVerb<T> extends NamedVerb {
                                 "state",
                                 arguments.has("--open") ? "open" : arguments.textOrNull("--state"))
                         .with("since", arguments.textOrNull("--since"))
-                        .with(
-                                "zone",
-                                arguments.has("--since")
-                                        ? java.time.ZoneId.systemDefault().getId()
-                                        : null)
+                        .with("zone", arguments.has("--since") ? LocalZone.id() : null)
                         .with("realm", arguments.textOrNull("--realm"))
                         .with("q", arguments.textOrNull("--grep"));
         Listing<T> shown = listing.apply(session.ink());

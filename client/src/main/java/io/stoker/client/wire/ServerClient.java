@@ -8,6 +8,8 @@ import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
 import java.io.EOFException;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -350,8 +352,19 @@ public final class ServerClient {
     /// {@return a key nobody else uses}
     public static String newKey() {
         byte[] random = new byte[16];
-        new SecureRandom().nextBytes(random);
+        if (File.separatorChar != '/' || !readRandomDevice(random)) {
+            new SecureRandom().nextBytes(random);
+        }
         return HexFormat.of().formatHex(random);
+    }
+
+    /// SecureRandom reads the same device, but first sets up Java's security providers.
+    private static boolean readRandomDevice(byte[] into) {
+        try (var device = new FileInputStream("/dev/urandom")) {
+            return device.readNBytes(into, 0, into.length) == into.length;
+        } catch (IOException noDevice) {
+            return false;
+        }
     }
 
     /// Asks one controller after the other until one answers. A request that may have arrived is

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A JSON value as the API sent it. Reading never fails: what is absent reads as [#NULL], an empty
 /// text, 0 or an empty list, so that a table still prints when a field is missing.
@@ -17,6 +18,17 @@ public sealed interface Json {
     record Obj(Map<String, Json> members) implements Json {
         public Obj {
             members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
+        }
+
+        /// Java generates the code of a record's own method at its first call, in every `submit`.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Obj object && members.equals(object.members);
+        }
+
+        @Override
+        public int hashCode() {
+            return members.hashCode();
         }
     }
 

@@ -180,7 +180,7 @@ final class JobColumns {
         String reason = status.reason() == null ? "NotEvaluated" : status.reason().code();
         JobStatus.Tasks tasks = status.tasks();
         if (tasks != null && List.of("PENDING", "RUNNING").contains(state)) {
-            return "%d run, %d wait%s, %d done"
+            return "%s run, %s wait%s, %s done"
                     .formatted(
                             tasks.running(),
                             tasks.pending(),

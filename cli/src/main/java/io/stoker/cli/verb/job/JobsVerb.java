@@ -8,6 +8,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.LocalZone;
 import io.stoker.cli.output.PagedListing;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
@@ -77,7 +78,7 @@ public final class JobsVerb extends NamedVerb {
                         .with("user", arguments.textOrNull("-u"))
                         .with("since", arguments.textOrNull("--since"))
                         .with("until", arguments.textOrNull("--until"))
-                        .with("zone", timed ? java.time.ZoneId.systemDefault().getId() : null)
+                        .with("zone", timed ? LocalZone.id() : null)
                         .with("realm", arguments.textOrNull("--realm"))
                         .with("labelSelector", arguments.textOrNull("-l"))
                         .with("q", arguments.textOrNull("--grep"));

@@ -3,13 +3,13 @@ package io.stoker.cli.verb.log;
 import io.stoker.api.job.JobStatus;
 import io.stoker.api.job.LogLines;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.LocalZone;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -214,7 +214,7 @@ public final class LinePages {
 
     private String time(LogLines.Line line) {
         Instant at = Instant.parse(line.at());
-        return session.ink().dim(TIME.format(at.atZone(ZoneId.systemDefault()))) + " ";
+        return session.ink().dim(TIME.format(LocalZone.at(at))) + " ";
     }
 
     private String rank(int rank) {

@@ -11,6 +11,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.LocalZone;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
@@ -18,7 +19,6 @@ import io.stoker.client.Items;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.spec.json.Json;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -76,9 +76,7 @@ public final class UsageVerb extends NamedVerb {
                         .with("until", arguments.textOrNull("--until"))
                         .with(
                                 "zone",
-                                arguments
-                                        .text("--zone")
-                                        .orElse(tokens ? "UTC" : ZoneId.systemDefault().getId()))
+                                arguments.text("--zone").orElse(tokens ? "UTC" : LocalZone.id()))
                         .with("user", arguments.textOrNull("-u"))
                         .with("queue", arguments.textOrNull("-q"));
         if (tokens) {

@@ -24,7 +24,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -113,8 +112,7 @@ public final class BackupVerb extends NamedVerb {
     }
 
     static String time(StateImage image) {
-        return Spans.time(
-                Instant.ofEpochMilli(image.lastAt()), Instant.now(), ZoneId.systemDefault());
+        return Spans.time(Instant.ofEpochMilli(image.lastAt()));
     }
 
     private static void fromJournal(Path data, String history, boolean authority, Path file)

@@ -13,7 +13,6 @@ import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
 import io.stoker.spec.json.Json;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +95,7 @@ public final class ReplayVerb extends NamedVerb {
     }
 
     private static String time(long at) {
-        return Spans.time(Instant.ofEpochMilli(at), Instant.now(), ZoneId.systemDefault());
+        return Spans.time(Instant.ofEpochMilli(at));
     }
 
     private static Json json(String directory, JournalReplay replay) {

@@ -9,7 +9,6 @@ import io.stoker.simulator.whatif.Measure;
 import io.stoker.simulator.whatif.Outlook;
 import io.stoker.spec.json.Json;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -157,7 +156,7 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
 
     private List<String> notes() {
         long now = source.outset().now();
-        String from = Spans.time(Instant.ofEpochMilli(now), Instant.now(), ZoneId.systemDefault());
+        String from = Spans.time(Instant.ofEpochMilli(now));
         List<String> notes = new ArrayList<>();
         notes.add(
                 "simulated: the scheduler ran on a copy of the state at %s, %s"

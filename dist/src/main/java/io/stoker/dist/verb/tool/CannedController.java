@@ -161,10 +161,9 @@ final class CannedController implements AutoCloseable {
                 byte[] body =
                         JsonWriter.line(reply(String.valueOf(first)))
                                 .getBytes(StandardCharsets.UTF_8);
-                String head =
-                        "HTTP/1.1 200 OK\r\nContent-Length: "
-                                + body.length
-                                + "\r\nConnection: close\r\n\r\n";
+                // Without `Connection: close`, so that verbs keep the connection as they usually
+                // do.
+                String head = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length + "\r\n\r\n";
                 socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
                 socket.getOutputStream().write(body);
             } catch (IOException closed) {
