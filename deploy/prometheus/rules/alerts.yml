@@ -42,6 +42,12 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} takes over a second for a journal entry"
           runbook: docs/operate/alerts.md#stokerjournalsyncslow
+      - alert: StokerJournalDamaged
+        expr: stoker_journal_damaged_files > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found damaged files in its journal"
+          runbook: docs/operate/alerts.md#stokerjournaldamaged
       - alert: StokerTargetDown
         expr: up{job=~"stoker-.*"} == 0
         for: 5m

@@ -43,6 +43,14 @@ tests:
     promql_expr_test:
       - {eval_time: 13m, expr: *firing, exp_samples: []}
       - {eval_time: 15m, expr: *firing, exp_samples: [{labels: '{alertname="StokerJournalSyncSlow"}', value: 1}]}
+  - name: StokerJournalDamaged
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_journal_damaged_files', values: 0x10 1x20}
+    promql_expr_test:
+      - {eval_time: 10m, expr: *firing, exp_samples: []}
+      - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerJournalDamaged"}', value: 1}]}
   - name: StokerTargetDown
     interval: 1m
     input_series:

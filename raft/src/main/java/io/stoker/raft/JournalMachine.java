@@ -10,6 +10,7 @@ import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalListener;
 import io.stoker.raft.storage.LogCheck;
+import io.stoker.raft.storage.ProgressWriter;
 import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.raft.storage.SnapshotTaker;
 import java.io.IOException;
@@ -63,6 +64,7 @@ final class JournalMachine extends BaseStateMachine {
     private final int understands;
     private final Proposals proposals;
     private final JournalListener listener;
+    private final ProgressWriter progress;
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
@@ -81,6 +83,9 @@ final class JournalMachine extends BaseStateMachine {
     @GuardedBy("handOver")
     private int configurationsSinceSnapshot;
 
+    @GuardedBy("handOver")
+    private boolean applies = true;
+
     private volatile boolean leading;
 
     private volatile int featureLevel = FeatureLevel.FIRST;
@@ -93,7 +98,9 @@ final class JournalMachine extends BaseStateMachine {
             JournalConfig.Limits limits,
             Proposals proposals,
             JournalListener listener,
-            int understands) {
+            int understands,
+            ProgressWriter progress) {
+        this.progress = progress;
         this.understands = understands;
         this.limits = limits;
         this.proposals = proposals;
@@ -158,6 +165,7 @@ final class JournalMachine extends BaseStateMachine {
                 .startAndTransition(() -> {
                     super.initialize(server, groupId, storage);
                     snapshots.init(storage);
+                    progress.open(storage.getMetadataFile());
                     restore();
                 });
     }
@@ -230,6 +238,10 @@ final class JournalMachine extends BaseStateMachine {
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         synchronized (handOver) {
+            if (!applies) {
+                return;
+            }
+            progress.committed(index);
             handedOver = TermIndex.valueOf(term, index);
             updateLastAppliedTermIndex(handedOver);
         }
@@ -241,6 +253,12 @@ final class JournalMachine extends BaseStateMachine {
             long term, long index, RaftConfigurationProto configuration) {
         // A leader's first entry is such a one, and tells its term.
         newestTerm = term;
+        progress.membersChanged(
+                LogEntryProto.newBuilder()
+                        .setTerm(term)
+                        .setIndex(index)
+                        .setConfigurationEntry(configuration)
+                        .build());
         if (configuration.getPeersCount() > 1) {
             synchronized (handOver) {
                 configurationsSinceSnapshot++;
@@ -352,6 +370,7 @@ final class JournalMachine extends BaseStateMachine {
     public void close() throws IOException {
         follow();
         taker.close();
+        progress.close();
         // Ratis closes the log next, also when it stops by itself.
         CacheEviction.stop(log());
         super.close();
@@ -362,6 +381,25 @@ final class JournalMachine extends BaseStateMachine {
     /// @return completes when that is done; at once when one is being written already
     CompletableFuture<Void> snapshot() {
         return taker.take(this::moment);
+    }
+
+    /// Takes a snapshot after the one that is being written, and waits for it.
+    ///
+    /// @return the entry that the newest snapshot reaches to
+    long snapshotNow() {
+        taker.takeNext(this::moment).join();
+        return takeSnapshot();
+    }
+
+    /// No further batch is handed over or acknowledged.
+    void applyNoMore() {
+        synchronized (handOver) {
+            applies = false;
+        }
+    }
+
+    ProgressWriter progress() {
+        return progress;
     }
 
     private SnapshotTaker.Moment moment() {
@@ -382,7 +420,7 @@ final class JournalMachine extends BaseStateMachine {
     }
 
     /// Lets go of the log up to an entry.
-    private void purge(long index) {
+    void purge(long index) {
         try {
             log().purge(index).join();
         } catch (IOException closed) {
@@ -414,6 +452,7 @@ final class JournalMachine extends BaseStateMachine {
         }
         synchronized (handOver) {
             handedOver = newest.getTermIndex();
+            progress.committed(newest.getIndex());
             commands = image.appliedIndex();
             setLastAppliedTermIndex(handedOver);
             featureLevel = image.featureLevel();
@@ -433,6 +472,15 @@ final class JournalMachine extends BaseStateMachine {
             }
         }
         synchronized (handOver) {
+            if (!applies) {
+                proposal.committed()
+                        .completeExceptionally(
+                                JournalException.unknownOutcome(
+                                        "the journal stops",
+                                        new JournalException("its log is gone")));
+                return CompletableFuture.completedFuture(null);
+            }
+            progress.committed(entry.getIndex());
             first = commands + 1;
             applied = listener.committed(first, batch, proposal.requestIds());
             commands += batch.size();

@@ -5,9 +5,10 @@ import io.stoker.model.StateImage;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.storage.DirectoryLock;
 import io.stoker.raft.storage.LogCheck;
-import io.stoker.raft.storage.SegmentFile;
+import io.stoker.raft.storage.Seat;
 import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.raft.storage.StateNote;
+import io.stoker.raft.storage.Survey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,12 +22,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 public final class JournalReader implements AutoCloseable {
 
     private final Path directory;
-    private final Path group;
+    private final Seat seat;
     private final Optional<DirectoryLock> lock;
 
-    private JournalReader(Path directory, Path group, Optional<DirectoryLock> lock) {
+    private JournalReader(Path directory, Seat seat, Optional<DirectoryLock> lock) {
         this.directory = directory;
-        this.group = group;
+        this.seat = seat;
         this.lock = lock;
     }
 
@@ -46,6 +47,14 @@ public final class JournalReader implements AutoCloseable {
 
         /// A controller stopped with this state after the commands so far.
         void stopped(String stateHash);
+
+        /// A file is damaged, but others hold its content.
+        default void damaged(String what) {}
+
+        /// The entries that follow will end before the last acknowledged one.
+        default void lost(String what) throws JournalException {
+            throw LogCheck.refusal(what);
+        }
     }
 
     /// Opens a journal.
@@ -60,30 +69,34 @@ public final class JournalReader implements AutoCloseable {
         }
         Path below = data.resolve("journal");
         Path directory = Files.isDirectory(below) ? below : data;
-        Path group = RatisSettings.groupDirectory(directory);
-        if (!Files.isDirectory(group)) {
+        Optional<Seat> seat = Seat.read(directory);
+        if (seat.isEmpty() || !Files.isDirectory(seat.get().group(directory))) {
             throw new JournalException(
                     "data directory %s: expected a journal, found none; name what `stoker up` was given as --data-dir"
                             .formatted(data));
         }
-        return new JournalReader(directory, group, DirectoryLock.forReading(directory));
+        return new JournalReader(directory, seat.get(), DirectoryLock.forReading(directory));
     }
 
     /// {@return a reader for the controller that holds this journal's lock itself}
     static JournalReader ofOwn(Path directory) throws JournalException {
-        return new JournalReader(
-                directory, RatisSettings.groupDirectory(directory), Optional.empty());
+        return new JournalReader(directory, Seat.read(directory).orElseThrow(), Optional.empty());
     }
 
     /// Reads all of it: the log from its first command on, or, where old files are gone, from the
     /// oldest snapshot on.
     ///
-    /// @throws JournalException when something is damaged or was written by a newer version
+    /// @throws JournalException when a file cannot be opened, or was written by a newer version
     public void read(Visitor visitor) throws JournalException {
-        List<LogCheck.Segment> log = new LogCheck(group).look();
+        LogCheck check = new LogCheck(directory, seat);
+        Survey survey = check.look();
+        survey.damage().forEach(damage -> visitor.damaged(damage.describe()));
+        Optional<String> loss = check.loss(survey);
+        if (loss.isPresent()) {
+            visitor.lost(loss.get());
+        }
         try {
-            List<SnapshotFiles.Saved> saved = SnapshotFiles.saved(group.resolve("sm"));
-            new Reading(visitor, saved, StateNote.read(directory)).read(log);
+            new Reading(visitor, survey.snapshots(), StateNote.read(directory)).read(survey.log());
         } catch (IOException unreadable) {
             throw new JournalException(
                     "journal in %s cannot be read: %s".formatted(directory, unreadable),
@@ -118,20 +131,18 @@ public final class JournalReader implements AutoCloseable {
             this.note = note;
         }
 
-        void read(List<LogCheck.Segment> log) throws IOException, JournalException {
-            long from = log.isEmpty() ? Long.MAX_VALUE : log.getFirst().start();
+        void read(List<Survey.Piece> log) throws IOException, JournalException {
+            long from = log.isEmpty() ? Long.MAX_VALUE : log.getFirst().first();
             if (from > 0 && !saved.isEmpty()) {
                 while (nextSaved < saved.size() - 1 && saved.get(nextSaved).index() < from - 1) {
                     nextSaved++;
                 }
                 begin();
             }
-            for (LogCheck.Segment segment : log) {
-                long index = segment.start();
-                long end = segment.end().orElse(Long.MAX_VALUE);
-                SegmentFile file = SegmentFile.read(segment.file(), index);
-                for (ByteBuffer entry : file.entries()) {
-                    if (index > lastEntry && index <= end) {
+            for (Survey.Piece piece : log) {
+                long index = piece.first();
+                for (ByteBuffer entry : piece.read().entries()) {
+                    if (index > lastEntry && index <= piece.last()) {
                         entry(index, LogEntryProto.parseFrom(entry));
                     }
                     index++;

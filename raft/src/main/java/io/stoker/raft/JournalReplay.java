@@ -10,6 +10,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.StateImage;
 import io.stoker.raft.api.JournalException;
+import io.stoker.raft.storage.LogCheck;
 import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.raft.storage.StoredMessages;
 import java.nio.file.Path;
@@ -28,6 +29,8 @@ public final class JournalReplay {
     private final List<Compared> compared = new ArrayList<>();
     private StateMachine machine = new StateMachine(new ClusterState());
     private Optional<String> stuck = Optional.empty();
+    private final List<String> damage = new ArrayList<>();
+    private Optional<String> loss = Optional.empty();
     private long startedAfter;
     private long entries;
     private long commands;
@@ -66,11 +69,30 @@ public final class JournalReplay {
     /// @param data a data directory, see [JournalReader#open]
     /// @throws JournalException when it cannot be read as a whole
     public static JournalReplay of(Path data, Watcher watcher) throws JournalException {
+        JournalReplay replay = ofIntact(data, watcher);
+        if (replay.loss.isPresent()) {
+            throw LogCheck.refusal(replay.loss.get());
+        }
+        return replay;
+    }
+
+    /// Replays a journal up to its first [#loss].
+    public static JournalReplay ofIntact(Path data, Watcher watcher) throws JournalException {
         JournalReplay replay = new JournalReplay(watcher, Long.MAX_VALUE);
         try (JournalReader reader = JournalReader.open(data)) {
             reader.read(replay.new Applier());
         }
         return replay;
+    }
+
+    /// {@return the damaged files that the replay did without}
+    public List<String> damage() {
+        return List.copyOf(damage);
+    }
+
+    /// {@return which acknowledged changes the state lacks}
+    public Optional<String> loss() {
+        return loss;
     }
 
     /// {@return the state before a command, from the journal that this process has open}
@@ -153,6 +175,16 @@ public final class JournalReplay {
                 startedAfter = image.appliedIndex();
                 from(image);
             }
+        }
+
+        @Override
+        public void damaged(String what) {
+            damage.add(what);
+        }
+
+        @Override
+        public void lost(String what) {
+            loss = Optional.of(what);
         }
 
         private void from(StateImage image) {

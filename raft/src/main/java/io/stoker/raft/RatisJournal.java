@@ -14,6 +14,8 @@ import io.stoker.raft.api.JournalListener;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.storage.DirectoryLock;
 import io.stoker.raft.storage.LogCheck;
+import io.stoker.raft.storage.ProgressWriter;
+import io.stoker.raft.storage.Scrubber;
 import io.stoker.raft.storage.Seat;
 import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.raft.storage.StateNote;
@@ -74,6 +76,7 @@ public final class RatisJournal implements AutoCloseable {
     private final Succession succession;
     private final LeadConfirmation confirmation;
     private final RaftServer.Division division;
+    private final Scrubber scrubber;
 
     /// Ratis takes an entry under a lock that it also holds while it syncs a vote, so callers do
     /// not wait for it. The thread ends when it is idle.
@@ -120,6 +123,9 @@ public final class RatisJournal implements AutoCloseable {
                 new LeadWatch(
                         membership, division, machine, levels, loss, succession, confirmation);
         watch.start();
+        this.scrubber =
+                new Scrubber(
+                        config.directory(), machine.progress(), new LiveRepair(machine, division));
     }
 
     /// Opens the journal: checks its files, restores the newest snapshot and joins the group. A
@@ -148,9 +154,13 @@ public final class RatisJournal implements AutoCloseable {
     private static RatisJournal open(
             JournalConfig config, DirectoryLock lock, JournalListener listener, int understands)
             throws JournalException {
-        Seat seat = seat(config);
+        Optional<Seat> found = Seat.read(config.directory());
+        Seat seat = seat(config, found);
+        boolean repaired = found.isPresent() && new LogCheck(config.directory(), seat).run();
+        if (!found.equals(Optional.of(seat))) {
+            write(seat, config.directory());
+        }
         Path directory = seat.group(config.directory());
-        new LogCheck(directory).run();
         Optional<List<String>> known = StoredMembers.read(directory);
         boolean founds = known.isEmpty() && seat.founder();
         boolean alone = founds || known.orElse(List.of()).equals(List.of(seat.id()));
@@ -158,7 +168,12 @@ public final class RatisJournal implements AutoCloseable {
         ExitUtils.disableSystemExit();
         Proposals proposals = new Proposals();
         JournalMachine machine =
-                new JournalMachine(config.limits(), proposals, listener, understands);
+                new JournalMachine(
+                        config.limits(),
+                        proposals,
+                        listener,
+                        understands,
+                        new ProgressWriter(config.directory(), seat));
         LeaderLoss loss = new LeaderLoss();
         LeadConfirmation confirmation = new LeadConfirmation();
         Parameters transport =
@@ -183,27 +198,29 @@ public final class RatisJournal implements AutoCloseable {
             loss.watch(server, division);
             Membership membership =
                     new Membership(seat, config.self(), server, division, loss.messages());
-            return new RatisJournal(
-                    config,
-                    directory,
-                    lock,
-                    proposals,
-                    machine,
-                    server,
-                    division,
-                    confirmation,
-                    membership,
-                    loss);
+            var journal =
+                    new RatisJournal(
+                            config,
+                            directory,
+                            lock,
+                            proposals,
+                            machine,
+                            server,
+                            division,
+                            confirmation,
+                            membership,
+                            loss);
+            journal.scrubber.start(repaired);
+            return journal;
         } catch (IOException | JournalException | RuntimeException broken) {
             close(server);
             throw explained(config, broken);
         }
     }
 
-    /// {@return whose journal this is; noted in the directory when it is new}
-    private static Seat seat(JournalConfig config) throws JournalException {
+    /// {@return whose journal this is}
+    private static Seat seat(JournalConfig config, Optional<Seat> found) throws JournalException {
         Path directory = config.directory();
-        Optional<Seat> found = Seat.read(directory);
         Seat wanted =
                 config.admission()
                         .map(admission -> new Seat(admission.cluster(), admission.seat()))
@@ -214,16 +231,17 @@ public final class RatisJournal implements AutoCloseable {
                     "data directory %s: belongs to cluster %s, not to %s; choose an empty one with --data-dir"
                             .formatted(directory, found.get().cluster(), wanted.cluster()));
         }
-        if (!found.equals(Optional.of(wanted))) {
-            try {
-                wanted.write(directory);
-            } catch (IOException broken) {
-                throw new JournalException(
-                        "data directory %s: cannot be written (%s)".formatted(directory, broken),
-                        broken);
-            }
-        }
         return wanted;
+    }
+
+    private static void write(Seat seat, Path directory) throws JournalException {
+        try {
+            seat.write(directory);
+        } catch (IOException broken) {
+            throw new JournalException(
+                    "data directory %s: cannot be written (%s)".formatted(directory, broken),
+                    broken);
+        }
     }
 
     private static RaftServer server(
@@ -369,6 +387,10 @@ public final class RatisJournal implements AutoCloseable {
         }
     }
 
+    public Scrubber scrubber() {
+        return scrubber;
+    }
+
     /// {@return the longest that an entry has waited for this member's disk in the last minute}
     public long syncMillis() {
         return watch.syncMillis();
@@ -425,6 +447,7 @@ public final class RatisJournal implements AutoCloseable {
     void abandon() {
         watch.close();
         clocks.close();
+        scrubber.close();
         close(server);
         proposals.failAll(new JournalException("the journal was closed"));
         release(lock);

@@ -12,13 +12,15 @@ import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.storage.LogCheck;
+import io.stoker.raft.storage.Seat;
 import io.stoker.raft.storage.SegmentFile;
+import io.stoker.testing.FileDamage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +63,7 @@ class DamagedJournalTest {
         // The last entry takes more than 40 bytes: each of these cuts goes through it alone.
         for (int missing : new int[] {1, 4, 5, 20, 40}) {
             Files.write(newest, Arrays.copyOf(whole, whole.length - missing));
-            new LogCheck(group()).run();
+            check();
             SegmentFile kept = SegmentFile.read(logFiles().getLast(), 0);
             assertThat(kept.whole()).as("missing %d bytes", missing).isTrue();
             assertThat(kept.lastIndex())
@@ -183,18 +185,20 @@ class DamagedJournalTest {
         assertThat(files.size()).isGreaterThan(2);
         for (Path file : files) {
             byte[] bytes = Files.readAllBytes(file);
-            for (int at = 0; at < bytes.length - 100; at += bytes.length / 9) {
+            for (int at = SegmentFile.HEADER.length;
+                    at < bytes.length - 100;
+                    at += bytes.length / 9) {
                 byte[] damaged = bytes.clone();
                 damaged[at] ^= 0x10;
                 Files.write(file, damaged);
-                assertThatThrownBy(() -> new LogCheck(group()).run())
+                assertThatThrownBy(() -> check())
                         .as("%s byte %d", file.getFileName(), at)
                         .isInstanceOf(JournalException.class)
                         .hasMessageContaining(file.getFileName().toString());
             }
             Files.write(file, bytes);
         }
-        new LogCheck(group()).run();
+        check();
     }
 
     @Test
@@ -249,16 +253,6 @@ class DamagedJournalTest {
     }
 
     @Test
-    void refusesALogWithoutItsTermInsteadOfStartingEmpty() throws Exception {
-        written(20);
-        Files.delete(group().resolve("current/raft-meta"));
-        assertThatThrownBy(() -> RatisJournal.open(config(), new Recorder()))
-                .isInstanceOf(JournalException.class)
-                .hasMessageContaining("raft-meta is missing");
-        assertThat(logFiles()).isNotEmpty();
-    }
-
-    @Test
     void startsAfterACrashInTheVeryFirstStart() throws Exception {
         Files.createDirectories(group().resolve("sm"));
         Path current = Files.createDirectories(group().resolve("current"));
@@ -266,6 +260,7 @@ class DamagedJournalTest {
         for (Path file : files("current")) {
             Files.delete(file);
         }
+        Files.delete(directory.resolve("progress"));
         Files.writeString(current.resolve("raft-meta.tmp"), "half");
         Recorder recorder = new Recorder();
         try (RatisJournal journal = RatisJournal.open(config(), recorder)) {
@@ -285,22 +280,21 @@ class DamagedJournalTest {
     }
 
     @Test
-    void refusesADamagedSnapshotAndSaysWhere() throws Exception {
+    void refusesWhenBothSnapshotsAreDamagedAndNamesThem() throws Exception {
         snapshotted();
-        Path snapshot =
-                files("sm").stream()
-                        .filter(file ->
-                                file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
-                        .max(Comparator.comparingLong(DamagedJournalTest::snapshotIndex))
-                        .orElseThrow();
-        byte[] bytes = Files.readAllBytes(snapshot);
-        bytes[bytes.length / 2] ^= 1;
-        Files.write(snapshot, bytes);
+        List<Path> snapshots =
+                files("sm").stream().filter(file -> !file.toString().endsWith(".md5")).toList();
+        for (Path snapshot : snapshots) {
+            FileDamage.FLIP.apply(snapshot, snapshot, new Random(1));
+        }
         Recorder recorder = new Recorder();
         assertThatThrownBy(() -> RatisJournal.open(config(), recorder))
                 .isInstanceOf(JournalException.class)
-                .hasMessageContaining("snapshot " + snapshot + " is damaged: snapshot piece ")
-                .hasMessageContaining("restore a backup");
+                .hasMessageContainingAll(
+                        snapshots.getFirst().toString(),
+                        snapshots.getLast().toString(),
+                        "all changes",
+                        "restore a backup");
         assertThat(recorder.calls()).isEmpty();
     }
 
@@ -322,6 +316,8 @@ class DamagedJournalTest {
                 append(journal, number, number);
             }
         }
+        // As after a crash, before which the last entry was not acknowledged.
+        Files.delete(directory.resolve("progress"));
         return logFiles().getLast();
     }
 
@@ -350,6 +346,10 @@ class DamagedJournalTest {
         return JournalConfig.single(directory, "127.0.0.1", FreePorts.next()).withLimits(SMALL);
     }
 
+    private void check() throws Exception {
+        new LogCheck(directory, Seat.read(directory).orElseThrow()).run();
+    }
+
     private Path group() throws Exception {
         return RatisSettings.groupDirectory(directory);
     }
@@ -365,10 +365,6 @@ class DamagedJournalTest {
         try (Stream<Path> files = Files.list(group().resolve(below))) {
             return files.toList();
         }
-    }
-
-    private static long snapshotIndex(Path file) {
-        return Long.parseLong(file.getFileName().toString().replaceAll(".*_", ""));
     }
 
     private static long start(Path file) {

@@ -19,17 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Reads every file of the log before Ratis does, and is stricter.
+/// Reads every file of the journal before Ratis does, and is stricter.
 ///
 /// - The end of the newest file may be torn: a crash interrupted a write that nobody was told of.
 ///   It is cut back to the last whole entry, with a warning.
-/// - Damage anywhere else would lose commands that somebody was told of: the journal is refused,
-///   with the place. (Ratis alone would end the log at some kinds of damage, and refuse some torn
+/// - A damaged file whose content other files hold is moved to [DamagedFiles].
+/// - Any other damage would lose commands that somebody was told of: the journal is refused, with
+///   the place. (Ratis alone would end the log at some kinds of damage, and refuse some torn
 ///   tails.)
 public final class LogCheck {
 
     static final String WAY_OUT =
-            "Nothing was changed. Where other controllers run, move the data directory away and start this one with --join; otherwise restore a backup with `stoker restore`";
+            "Nothing was changed. Where other controllers run, move the data directory away and start this one with --join; otherwise save what is intact with `stoker backup FILE --authority --data-dir DIR`, and restore a backup with `stoker restore`: that one, or a newer one";
 
     private static final String UPGRADE =
             "Nothing was changed. Start this controller with the version that the others have";
@@ -38,11 +39,15 @@ public final class LogCheck {
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
     private static final Logger LOG = LoggerFactory.getLogger(LogCheck.class);
 
+    private final Path journal;
     private final Path group;
+    private final Optional<Progress> progress;
 
-    /// @param group the directory of a Raft group, which may be missing
-    public LogCheck(Path group) {
-        this.group = group;
+    /// @param seat its group's directory may be missing
+    public LogCheck(Path journal, Seat seat) {
+        this.journal = journal;
+        this.group = seat.group(journal);
+        this.progress = Progress.read(journal, seat);
     }
 
     /// {@return what to do about bytes that cannot be read}
@@ -50,82 +55,65 @@ public final class LogCheck {
         return unreadable.newer() ? UPGRADE : WAY_OUT;
     }
 
-    /// Checks, and cuts a torn tail.
+    /// Checks, and repairs what costs no command. A crash between two repairs does no harm.
     ///
-    /// @throws JournalException when something is damaged
-    public void run() throws JournalException {
-        check(LogCheck::cut);
+    /// @return whether a file was damaged
+    /// @throws JournalException when commands or a vote are lost
+    public boolean run() throws JournalException {
+        Survey survey = look();
+        Optional<String> loss = loss(survey);
+        if (loss.isPresent()) {
+            throw refusal(loss.get());
+        }
+        try {
+            List<Damage> found = new ArrayList<>();
+            Seat.read(journal).flatMap(seat -> seat.damage(journal)).ifPresent(found::add);
+            if (progress.isEmpty() && Files.exists(Progress.file(journal))) {
+                found.add(Damage.unneeded(Progress.file(journal), "its checksum is wrong"));
+            }
+            found.addAll(new MetaCheck(group, progress, survey).run());
+            found.addAll(survey.damage());
+            for (Damage damage : found) {
+                new DamagedFiles(group).keep(damage.file(), damage.problem(), "No change is lost");
+                damage.repair().run();
+            }
+            for (Damage.Repair step : survey.cleanUps()) {
+                step.run();
+            }
+            return !found.isEmpty();
+        } catch (IOException broken) {
+            throw new JournalException(
+                    "journal in %s cannot be repaired: %s".formatted(group, broken), broken);
+        }
     }
 
     /// Checks, and changes nothing.
     ///
-    /// @return the log's files, oldest first; a torn tail of the last one is to be passed over
-    /// @throws JournalException when something is damaged
-    public List<Segment> look() throws JournalException {
-        return check((_, _) -> {});
-    }
-
-    /// Is told where the log ends with half an entry.
-    private interface TornTail {
-        void found(Path path, SegmentFile file) throws IOException;
-    }
-
-    private List<Segment> check(TornTail tornTail) throws JournalException {
-        Path current = group.resolve("current");
-        if (!Files.isDirectory(current)) {
-            return List.of();
-        }
+    /// @throws JournalException when a file cannot be opened
+    public Survey look() throws JournalException {
         try {
-            List<Segment> segments = segments(current);
-            Path meta = current.resolve("raft-meta");
-            if (!segments.isEmpty() && !Files.exists(meta)) {
-                throw new JournalException(
-                        "journal file %s is missing. %s".formatted(meta, WAY_OUT));
-            }
-            long next = SnapshotFiles.newestIndex(group.resolve("sm")).orElse(-1) + 1;
-            if (!segments.isEmpty() && segments.getFirst().start() > next) {
-                throw gap(segments.getFirst().file(), next, segments.getFirst().start());
-            }
-            OptionalLong previous = OptionalLong.empty();
-            for (Segment segment : segments) {
-                if (previous.isPresent() && segment.start() != previous.getAsLong() + 1) {
-                    throw gap(segment.file(), previous.getAsLong() + 1, segment.start());
-                }
-                boolean newest = segment == segments.getLast();
-                previous = OptionalLong.of(lastIndex(segment, newest, tornTail));
-            }
-            return segments;
+            return new Survey(group, progress, Disk.CACHED);
         } catch (IOException unreadable) {
             throw new JournalException(
                     "journal in %s cannot be read: %s".formatted(group, unreadable), unreadable);
         }
     }
 
-    private static long lastIndex(Segment segment, boolean newest, TornTail tornTail)
-            throws IOException, JournalException {
-        SegmentFile file = SegmentFile.read(segment.file(), segment.start());
-        if (segment.end().isPresent()) {
-            long end = segment.end().getAsLong();
-            if (file.lastIndex() < end) {
-                throw damaged(segment.file(), file, "the file should reach to entry " + end);
-            }
-            return end;
-        }
-        if (!newest) {
-            throw damaged(
-                    segment.file(), file, "files behind it exist although it was never closed");
-        }
-        if (!file.whole()) {
-            Optional<String> loss = file.notTorn();
-            if (loss.isPresent()) {
-                throw damaged(segment.file(), file, loss.get());
-            }
-            tornTail.found(segment.file(), file);
-        }
-        return file.lastIndex();
+    /// {@return which changes are lost, and in which file}
+    public Optional<String> loss(Survey survey) {
+        return survey.loss().map(loss -> LossText.of(loss, survey, progress));
     }
 
-    private static void cut(Path path, SegmentFile file) throws IOException {
+    /// {@return the refusal of a journal that lacks changes}
+    public static JournalException refusal(String loss) {
+        return new JournalException(loss + ". " + WAY_OUT);
+    }
+
+    static JournalException refusal(Path file, String problem) {
+        return refusal("journal file %s: %s".formatted(file, problem));
+    }
+
+    static void cut(Path path, SegmentFile file) throws IOException {
         LOG.atLevel(file.lostBytes() == 0 ? Level.INFO : Level.WARN)
                 .log(
                         "Journal {} has a torn tail at byte {} ({}): {} bytes after entry {} were dropped, a write that a crash"
@@ -144,6 +132,9 @@ public final class LogCheck {
 
     static List<Segment> segments(Path current) throws IOException {
         List<Segment> segments = new ArrayList<>();
+        if (!Files.isDirectory(current)) {
+            return segments;
+        }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(current, "log_*")) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
@@ -160,26 +151,10 @@ public final class LogCheck {
                 }
             }
         }
-        segments.sort(Comparator.comparingLong(Segment::start));
+        segments.sort(
+                Comparator.comparingLong(Segment::start)
+                        .thenComparingLong(one -> one.end().orElse(-1)));
         return segments;
-    }
-
-    private static JournalException damaged(Path path, SegmentFile file, String why) {
-        return new JournalException(
-                "journal %s is damaged at byte %d, behind entry %d: %s; %s. %s"
-                        .formatted(
-                                path,
-                                file.goodBytes(),
-                                file.lastIndex(),
-                                file.whole() ? "the entries end there" : file.problem(),
-                                why,
-                                WAY_OUT));
-    }
-
-    private static JournalException gap(Path path, long expected, long found) {
-        return new JournalException(
-                "journal %s begins with entry %d, but entry %d is the next: files are missing. %s"
-                        .formatted(path, found, expected, WAY_OUT));
     }
 
     /// A file of the log.

@@ -5,6 +5,7 @@ import io.stoker.raft.api.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -29,12 +30,60 @@ public record Seat(UUID cluster, String id) {
 
     /// {@return the seat that `directory` was written for; empty when there is no journal in it}
     public static Optional<Seat> read(Path directory) throws JournalException {
+        Optional<Seat> noted =
+                Progress.read(directory)
+                        .map(Progress::seat)
+                        .filter(seat -> Files.isDirectory(seat.group(directory)));
+        if (noted.isEmpty()) {
+            return readFile(directory);
+        }
+        // The file has no checksum. It is right where it differs only after a join under 0.4.0.
+        try {
+            Optional<Seat> found = readFile(directory);
+            boolean joined =
+                    found.isPresent()
+                            && !found.equals(noted)
+                            && StoredMembers.read(found.get().group(directory))
+                                    .orElse(List.of())
+                                    .contains(found.get().id());
+            return joined ? found : noted;
+        } catch (JournalException damaged) {
+            return noted;
+        }
+    }
+
+    /// {@return the file's damage, if it does not name this seat}
+    Optional<Damage> damage(Path directory) {
+        String problem;
+        try {
+            if (readFile(directory).equals(Optional.of(this))) {
+                return Optional.empty();
+            }
+            problem = "it names another cluster or controller";
+        } catch (JournalException damaged) {
+            problem = "it is damaged or missing";
+        }
+        return Optional.of(new Damage(directory.resolve(FILE), problem, () -> write(directory)));
+    }
+
+    /// A journal without its seat must not be taken for an empty directory.
+    private static Optional<Seat> none(Path directory) throws JournalException {
+        String[] groups = directory.toFile().list((_, name) -> name.matches("[0-9a-f-]{36}"));
+        if (groups != null && groups.length > 0) {
+            throw new JournalException(
+                    "journal file %s is missing. Write the line 'cluster %s seat NAME' into it, with this controller's name; after an interrupted `stoker restore`, restore into an empty directory again"
+                            .formatted(directory.resolve(FILE), groups[0]));
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Seat> readFile(Path directory) throws JournalException {
         Path file = directory.resolve(FILE);
         try {
             if (!Files.exists(file)) {
                 return Files.isDirectory(FIRST_RELEASE.group(directory))
                         ? Optional.of(FIRST_RELEASE)
-                        : Optional.empty();
+                        : none(directory);
             }
             Matcher line = LINE.matcher(Files.readString(file).strip());
             if (line.matches()) {
@@ -43,7 +92,7 @@ public record Seat(UUID cluster, String id) {
             throw new JournalException(
                     "journal file %s: expected 'cluster ID seat ID', found something else. %s"
                             .formatted(file, LogCheck.WAY_OUT));
-        } catch (IOException unreadable) {
+        } catch (IOException | IllegalArgumentException unreadable) {
             throw new JournalException(
                     "journal file %s cannot be read: %s".formatted(file, unreadable), unreadable);
         }

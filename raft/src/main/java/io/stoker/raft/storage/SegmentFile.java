@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /// One file of Ratis' segmented log: a header, then entries without gaps, then zeros.
@@ -28,12 +29,15 @@ public final class SegmentFile {
     private static final long MOST_AHEAD = 10_000_000;
 
     private final byte[] bytes;
+    private final long start;
+    private boolean unreadable;
     private long lastIndex;
     private int goodBytes;
     private String problem = "";
 
     private SegmentFile(byte[] bytes, long start) {
         this.bytes = bytes;
+        this.start = start;
         this.lastIndex = start - 1;
         scan();
     }
@@ -48,6 +52,74 @@ public final class SegmentFile {
     /// {@return these bytes of a file, scanned}
     public static SegmentFile of(byte[] bytes, long start) {
         return new SegmentFile(bytes, start);
+    }
+
+    /// {@return this file, of which the disk gave only these bytes}
+    SegmentFile unreadableBeyond() {
+        unreadable = true;
+        problem = "the disk cannot read it";
+        return this;
+    }
+
+    /// {@return index of the first entry}
+    long start() {
+        return start;
+    }
+
+    /// {@return the header and the whole entries}
+    byte[] good() {
+        return Arrays.copyOf(bytes, goodBytes);
+    }
+
+    /// {@return the file with a right header, which holds no information}
+    SegmentFile withHeader() {
+        return goodBytes > 0 ? this : behindHeader(Math.min(HEADER.length, bytes.length), start);
+    }
+
+    /// {@return a file that begins with this entry, if that is whole behind the damage} A user's
+    /// text can look like an entry, so the candidate that reaches furthest counts.
+    Optional<SegmentFile> from(long index) {
+        Optional<SegmentFile> best = Optional.empty();
+        for (int at = goodBytes; at < bytes.length; at++) {
+            if (indexAt(at) == index && entry(at).whole()) {
+                SegmentFile rest = behindHeader(at, index);
+                if (at + rest.goodBytes - HEADER.length >= endOfData()) {
+                    return Optional.of(rest);
+                }
+                best =
+                        best.filter(one -> one.lastIndex >= rest.lastIndex)
+                                .or(() -> Optional.of(rest));
+            }
+        }
+        return best;
+    }
+
+    /// {@return the highest index of a whole entry behind the damage}
+    OptionalLong newestBehindDamage() {
+        OptionalLong newest = OptionalLong.empty();
+        for (int at = goodBytes + 1; at < bytes.length; at++) {
+            long index = indexAt(at);
+            if (index > lastIndex && index - lastIndex < MOST_AHEAD && entry(at).whole()) {
+                newest = OptionalLong.of(Math.max(index, newest.orElse(0)));
+                at = entry(at).end() - 1;
+            }
+        }
+        return newest;
+    }
+
+    /// {@return the index that an entry at this place would have} That is cheaper than its
+    /// checksum.
+    private long indexAt(int at) {
+        Cursor cursor = new Cursor(at, bytes.length);
+        cursor.varint();
+        return cursor.field(0x08) > 0 ? cursor.field(0x10) : -1;
+    }
+
+    private SegmentFile behindHeader(int from, long first) {
+        byte[] rest = Arrays.copyOf(HEADER, HEADER.length + bytes.length - from);
+        System.arraycopy(bytes, from, rest, HEADER.length, bytes.length - from);
+        SegmentFile file = new SegmentFile(rest, first);
+        return unreadable ? file.unreadableBeyond() : file;
     }
 
     /// {@return index of the last entry before the end or the first damage}
@@ -90,6 +162,9 @@ public final class SegmentFile {
 
     /// {@return why the damage cannot be a write that a crash interrupted, empty when it can}
     public Optional<String> notTorn() {
+        if (unreadable) {
+            return Optional.of("more entries may follow");
+        }
         if (goodBytes < HEADER.length) {
             return lostBytes() == 0 || startsLikeHeader()
                     ? Optional.empty()

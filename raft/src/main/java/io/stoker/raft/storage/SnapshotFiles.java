@@ -20,12 +20,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -167,27 +166,28 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
 
     /// {@return the snapshots in a directory, oldest first; none when it is missing}
     public static List<Saved> saved(Path directory) throws IOException {
-        List<Saved> saved = new ArrayList<>();
-        if (!Files.isDirectory(directory)) {
-            return saved;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
-            for (Path file : files) {
-                Matcher name = SNAPSHOT_REGEX.matcher(String.valueOf(file.getFileName()));
-                if (name.matches()
-                        && Files.exists(file.resolveSibling(file.getFileName() + ".md5"))) {
-                    saved.add(new Saved(Long.parseLong(name.group(2)), file));
-                }
-            }
-        }
-        saved.sort(Comparator.comparingLong(Saved::index));
-        return saved;
+        return named(directory).stream()
+                .filter(one ->
+                        Files.exists(one.file()) && Files.exists(Path.of(one.file() + ".md5")))
+                .toList();
     }
 
-    /// {@return the log index that the newest snapshot in a directory reaches to}
-    static OptionalLong newestIndex(Path directory) throws IOException {
-        List<Saved> saved = saved(directory);
-        return saved.isEmpty() ? OptionalLong.empty() : OptionalLong.of(saved.getLast().index());
+    /// {@return the snapshots of which the file, its MD5 file or both are there, oldest first}
+    static List<Saved> named(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .map(name -> SNAPSHOT_REGEX.matcher(name.replaceFirst("\\.md5$", "")))
+                    .filter(Matcher::matches)
+                    .map(name ->
+                            new Saved(
+                                    Long.parseLong(name.group(2)), directory.resolve(name.group())))
+                    .distinct()
+                    .sorted(Comparator.comparingLong(Saved::index))
+                    .toList();
+        }
     }
 
     private static void syncDirectory(Path file) throws IOException {

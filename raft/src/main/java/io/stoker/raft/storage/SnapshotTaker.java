@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -21,7 +21,7 @@ public final class SnapshotTaker implements AutoCloseable {
 
     private final SnapshotFiles files;
     private final LongConsumer purge;
-    private final AtomicBoolean taking = new AtomicBoolean();
+    private final Semaphore idle = new Semaphore(1);
     private final ExecutorService writer =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("journal-snapshot").factory());
@@ -44,12 +44,19 @@ public final class SnapshotTaker implements AutoCloseable {
     /// @return completes when that is done; at once when one is being written already, or there is
     ///   nothing to write
     public CompletableFuture<Void> take(Supplier<Moment> now) {
-        if (!taking.compareAndSet(false, true)) {
-            return CompletableFuture.completedFuture(null);
-        }
+        return idle.tryAcquire() ? begin(now) : CompletableFuture.completedFuture(null);
+    }
+
+    /// Waits until none is being written, and then takes one.
+    public CompletableFuture<Void> takeNext(Supplier<Moment> now) {
+        idle.acquireUninterruptibly();
+        return begin(now);
+    }
+
+    private CompletableFuture<Void> begin(Supplier<Moment> now) {
         Moment moment = now.get();
         if (moment.image().isEmpty()) {
-            taking.set(false);
+            idle.release();
             return CompletableFuture.completedFuture(null);
         }
         return moment.image()
@@ -61,7 +68,7 @@ public final class SnapshotTaker implements AutoCloseable {
                             thrown);
                     return null;
                 })
-                .whenComplete((done, thrown) -> taking.set(false));
+                .whenComplete((done, thrown) -> idle.release());
     }
 
     private void write(Moment moment, StateImage image) {

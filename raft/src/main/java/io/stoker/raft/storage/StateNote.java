@@ -2,6 +2,7 @@ package io.stoker.raft.storage;
 
 import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public record StateNote(long command, String stateHash) {
         if (!Files.isRegularFile(file)) {
             return Optional.empty();
         }
-        Matcher line = LINE.matcher(Files.readString(file).strip());
+        Matcher line = LINE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
         return line.matches()
                 ? Optional.of(new StateNote(Long.parseLong(line.group(1)), line.group(2)))
                 : Optional.empty();

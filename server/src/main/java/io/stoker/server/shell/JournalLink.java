@@ -91,6 +91,12 @@ public final class JournalLink implements JournalPort {
                         "Longest wait of a journal entry for this controller's disk in the last minute, finished or not; accurate to 0.2 s")
                 .callback(gauge -> gauge.call(journal.syncMillis() / 1_000.0))
                 .register(registry);
+        GaugeWithCallback.builder()
+                .name("stoker_journal_damaged_files")
+                .help(
+                        "Files of this controller's journal that were found damaged, until their folder is deleted")
+                .callback(gauge -> gauge.call(journal.scrubber().damagedFiles()))
+                .register(registry);
     }
 
     /// Notes the state that a controller stops with, for `stoker replay` to compare with.

@@ -84,7 +84,12 @@ public final class BackupVerb extends NamedVerb {
             AtomicFile.secret(file)
                     .writeDurably(unfinished -> {
                         if (data.isPresent()) {
-                            fromJournal(session.path(data.get()), history, authority, unfinished);
+                            fromJournal(
+                                    intact(session.path(data.get()), session),
+                                    session.path(data.get()),
+                                    history,
+                                    authority,
+                                    unfinished);
                         } else {
                             Servers.client(arguments, session)
                                     .backup(
@@ -115,16 +120,29 @@ public final class BackupVerb extends NamedVerb {
         return Spans.time(Instant.ofEpochMilli(image.lastAt()));
     }
 
-    private static void fromJournal(Path data, String history, boolean authority, Path file)
-            throws IOException, JournalException {
-        JournalReplay replay = JournalReplay.of(data, (_, _, _) -> {});
+    /// {@return the newest state that the journal's files prove}
+    private static StateImage intact(Path data, Session session) throws JournalException {
+        JournalReplay replay = JournalReplay.ofIntact(data, (_, _, _) -> {});
+        if (replay.loss().isPresent() && replay.state().appliedIndex() == 0) {
+            throw new JournalException(
+                    replay.loss().get() + ". Nothing can be saved; restore an earlier backup");
+        }
+        replay.damage().forEach(damage -> session.say(damage + "; other files hold its content"));
+        replay.loss()
+                .ifPresent(loss ->
+                        session.say("warning: the backup lacks acknowledged changes: " + loss));
         if (!replay.same()) {
             throw new CliFailure(
                     ExitCode.FAILURE,
                     "the journal in %s does not replay to its recorded states; `stoker replay %s` shows where"
                             .formatted(data, data));
         }
-        StateImage image = replay.state().image();
+        return replay.state().image();
+    }
+
+    private static void fromJournal(
+            StateImage image, Path data, String history, boolean authority, Path file)
+            throws IOException {
         BackupParts.Saved saved = BackupParts.of(data, image, authority);
         try (OutputStream out = new java.io.BufferedOutputStream(Files.newOutputStream(file))) {
             if (history.equals("off")

@@ -50,9 +50,10 @@ public final class ReplayVerb extends NamedVerb {
                 Listing.format(arguments),
                 json(directory, replay),
                 () -> print(replay, session));
+        replay.damage().forEach(session::say);
         replay.skipped().forEach(session::say);
         replay.stuck().ifPresent(why -> session.say(session.errInk().red("stopped: ") + why));
-        return replay.same() ? ExitCode.OK : ExitCode.FAILURE;
+        return replay.same() && replay.damage().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
     }
 
     private static void print(JournalReplay replay, Session session) {
