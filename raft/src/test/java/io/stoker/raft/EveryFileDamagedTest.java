@@ -174,7 +174,8 @@ class EveryFileDamagedTest {
             Path open = c.resolve(openFile(files(c)));
             Files.delete(open);
             assertThatThrownBy(() -> three.reopen("c"))
-                    .hasMessageContainingAll(open.toString(), "cannot be applied", "--join");
+                    .hasMessageContainingAll(
+                            current + "/log_inprogress_", "cannot be applied", "--join");
             putBack(whole, c, open);
 
             Files.delete(current.resolve("raft-meta.conf"));

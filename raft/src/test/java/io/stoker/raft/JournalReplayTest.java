@@ -132,6 +132,13 @@ class JournalReplayTest {
         byte[] whole = Files.readAllBytes(log);
         byte[] damaged = whole.clone();
         damaged[whole.length / 3] ^= 1;
+        String hash = JournalReplay.of(data, NOBODY).stateHash();
+        Files.write(log, damaged);
+        JournalReplay fromSnapshot = JournalReplay.of(data, NOBODY);
+        assertThat(fromSnapshot.stateHash()).isEqualTo(hash);
+        assertThat(fromSnapshot.damage()).singleElement().asString().contains("is damaged at byte");
+
+        damaged[whole.length - 10] ^= 1;
         Files.write(log, damaged);
         assertThatThrownBy(() -> JournalReplay.of(data, NOBODY))
                 .isInstanceOf(JournalException.class)

@@ -228,13 +228,12 @@ public final class Survey {
             return;
         }
         if (lastIndex() < lastKnown) {
-            Path next = current.resolve(name(lastIndex() + 1, OptionalLong.empty()));
             lose(
-                    log.isEmpty() ? next : log.getLast().file(),
+                    log.isEmpty() ? current.resolve("log_inprogress_*") : log.getLast().file(),
                     log.isEmpty()
                             ? "it is missing, like every file of the log after the snapshot"
-                            : "it ends with entry %d, so it was cut or is an older copy, or %s is missing"
-                                    .formatted(log.getLast().last(), next.getFileName()),
+                            : "it ends with entry %d, so it was cut or is an older copy, or log_inprogress_%d is missing"
+                                    .formatted(log.getLast().last(), lastIndex() + 1),
                     true);
         } else if (!log.isEmpty() && log.getLast().last() < covered) {
             // Ratis would append to this log, across the gap.
