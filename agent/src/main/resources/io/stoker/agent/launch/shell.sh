@@ -51,7 +51,7 @@ case $_text in
         _start=$_start'
 # The state is in arrays, which `set -a` does not export.
 _stoker_last=("") _stoker_posix=("") _stoker_loops=("") _stoker_readonly=("") _stoker_dot=("") _stoker_files=(:)
-_stoker_error=("") _stoker_code=(2)
+_stoker_error=("") _stoker_code=(2) _stoker_status=(0)
 _stoker_fail() { _stoker_error=("$1"); return 1; }
 _stoker_posix_on() { set -o posix; builtin export -n POSIXLY_CORRECT; _stoker_posix=(on); }
 _stoker_needs_posix() {
@@ -76,6 +76,7 @@ _stoker_has_numbers() {
   [[ $_c != *[\'\''\\]* && $_e != *[={[]* && $_e != *\$\(* ]] || return 0
   for _n in ${_e//[^[:alnum:]_\$#]/ }; do
     [[ $_n = [[:alpha:]_]* && $_n != *[\$#]* ]] && _v=${!_n-} || continue
+    _values+="\${$_n-}"
     [[ $_v != [[:alpha:]_]*([[:alnum:]_]) || ${!_v+set} ]] || _stoker_fail "$_n: $_v is not a number" || return
   done
 }
@@ -117,18 +118,52 @@ _stoker_add_file() {
     "$BASH" -O extglob -n -- "$1" || _stoker_fail "$1: syntax error"
   fi
 }
-# Its arguments are $?, "$@" and $_. In another trap, BASH_COMMAND still names the last command.
+# A loop repeats its commands, so each gets an entry that says when it needs no second check: `-` in either mode,
+# `off` outside POSIX mode, and a list of variables in that mode while they hold numbers. The arguments are $? and $_.
+_stoker_is_known() {
+  _stoker_status=$1 _stoker_entry=${_stoker_known[${BASH_SOURCE[1]-}:$BASH_COMMAND]-x}
+  case $_stoker_posix in
+    on) [[ ! $_stoker_dot && $BASH_COMMAND != "$_stoker_last" && ${_stoker_entry@P} != *[!0-9-]* ]] ;;
+    *) [[ $_stoker_dot$_stoker_loops$_stoker_readonly$_stoker_entry = @(-|off) ]] ;;
+  esac && _stoker_last=$BASH_COMMAND
+}
+_stoker_is_neutral() {
+  case $_c in
+    for\ * | : | true | continue) ;;
+    *[\`]* | *\$\(* | *[\<\>]\(*) false ;;
+    \(\(* | \[\[\ * | case\ *) ;;
+    *[\<\>]*) false ;;
+    \[\ * | test\ *) ;;
+    *) [[ $_c != *\ * && $_c = +([[:alnum:]_])=* ]] ;;
+  esac
+}
+_stoker_remember() { ((${#_stoker_known[@]} > 1000)) || _stoker_known[${BASH_SOURCE[2]-}:$_c]=$1; }
+if ((BASH_VERSINFO * 100 + BASH_VERSINFO[1] >= 404)); then
+  declare -A _stoker_known=(); _stoker_entry=("")
+else
+  _stoker_is_known() { _stoker_status=$1; false; }; _stoker_remember() { :; }
+fi
+# Its arguments are "$@" and $_. In another trap, BASH_COMMAND still names the last command.
 _stoker_check() {
-  local _c=$BASH_COMMAND _status=$1 _file=${BASH_SOURCE[1]-$BASH_SOURCE}; shift
-  [[ $_c != "$_stoker_last" || $_c = shift* && $_file = "${_stoker_last[1]-}" && ! $(trap -p EXIT) ]] || return 0
+  local _c=$BASH_COMMAND _status=$_stoker_status _file=${BASH_SOURCE[1]-$BASH_SOURCE} _values=0
+  [[ $_c != "$_stoker_last" || ${_stoker_entry-} = - ||
+    $_c = shift* && $_file = "${_stoker_last[1]-}" && ! $(trap -p EXIT) ]] || return 0
   _stoker_last=("$_c" "$_file")
   [[ ! $_stoker_posix ]] || { set +o posix; shopt -s expand_aliases inherit_errexit; _stoker_posix=(""); }
 # A file whose name could not be expanded twice is known at its first command; if it has none, by $_.
   [[ ! $_stoker_dot ]] || { _stoker_dot=(""); _stoker_add_file "$_file" && _stoker_add_file "${!#}"; } || return
   [[ $_file = "$BASH_SOURCE" || $_stoker_files = *":$_file:"* ]] || return 0
-  [[ $_c != @(.|local|return|shift|break|continue|set|readonly|unset|export)?(\ *) ]] || _stoker_check_builtin "$@" || return
+  case ${_c%% *} in
+    . | local | return | shift | break | continue | set | readonly | unset | export)
+      _stoker_check_builtin "$@" || return; _values=x ;;
+  esac
   [[ $_c != *\$\(\(* ]] || _stoker_has_numbers || return
-  ! _stoker_needs_posix "$@" || _stoker_posix_on
+  if _stoker_needs_posix "$@"; then
+    _stoker_posix_on
+    [[ $_c != *\$\(\(* ]] && ! _stoker_is_neutral || _stoker_remember "$_values"
+  elif [[ ${_stoker_entry-} = x && $_c != *\$\(\(* ]]; then
+    if _stoker_is_neutral; then _stoker_remember -; elif [[ $_values = 0 ]]; then _stoker_remember off; fi
+  fi
 }
 _stoker_exit() {
   trap - DEBUG
@@ -141,7 +176,7 @@ _stoker_refused=("time -p|function +[[:alnum:]_]+[-.:]|[-.:][[:alnum:]_]+ *\(\)[
 [[ -o posix || $BASH_EXECUTION_STRING =~ $_stoker_refused ]] || {
   set -T
   _stoker_find_loops "$BASH_EXECUTION_STRING"
-  trap "{ _stoker_check \$? \"\$@\" \"\$_\"; } 2>/dev/null || _stoker_exit \"\$@\"" DEBUG
+  trap "{ _stoker_is_known \$? \"\$_\" || _stoker_check \"\$@\" \"\$_\"; } 2>/dev/null || _stoker_exit \"\$@\"" DEBUG
 }'
         ;;
 esac

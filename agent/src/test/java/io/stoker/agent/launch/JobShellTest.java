@@ -148,8 +148,31 @@ class JobShellTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"many", "08", "0", "-", "1.5", "4"})
+    void aRepeatedCommandIsCheckedWithEachValue(String value) throws Exception {
+        assumeTrue(Path.of("/bin/sh").toRealPath().endsWith("dash"));
+        String text =
+                "set -u; for n in 1 2 3 %s 5; do [ 1 ]; x=$((8 / n)); y=$x; done\necho $y"
+                        .formatted(value);
+
+        assertThat(inJob(text)).isEqualTo(run(List.of("/bin/sh", "-c", text)));
+    }
+
+    @Test
+    void aLoopOfArithmeticIsCheckedInFullOnlyAtItsStart() throws Exception {
+        String counting =
+                "eval \"$(declare -f _stoker_posix_on | sed 's/set -o/((++switches)); &/')\"\n";
+        String loop = "i=0; while [ $i -lt 900 ]; do s=$((s + i)); i=$((i + 1)); done\n";
+
+        assertThat(inJob(counting + loop + "echo $s $((switches < 10))")).isEqualTo("404550 1\n");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
+                "trap 'shopt -o posix' EXIT; i=0; while [ $i -lt 5 ]; do i=$((i + 1)); done",
+                "for i in 1 2 3; do x=$((i)); [ $i = 2 ]; echo $? $_; shopt -o posix; done; true",
+                "for i in 1 2 0; do x=$((i)); ((1 / i)); [[ 1/i -eq 1 ]]; done\necho on",
                 "echo 'my-f() { echo f; }; shift 9' >lib.sh; . ./lib.sh; my-f",
                 "echo ': $BASH_VERSION; shift 9' >lib.sh; . ./lib.sh; echo on",
                 "echo 'shift 9' >lib.sh; . ./env.sh; source ./lib.sh; echo on",
