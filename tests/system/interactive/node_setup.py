@@ -52,7 +52,7 @@ def make_nodes() -> None:
 
 
 def start(daemons: Daemons) -> None:
-    """The second node has only crun."""
+    """The first node has privateTmp, and the second has only crun."""
     daemons.start_stoker("controller", STOKER, "controller", "--listen", "10.77.0.1")
     daemons.await_up("controller")
     os.environ.update(STOKER_DATA_DIR=str(WORK / "controller"), STOKER_SERVER="https://10.77.0.1:8000")
@@ -64,7 +64,8 @@ def start(daemons: Daemons) -> None:
         enter = f'hostname {name}; mount --bind {WORK}/hosts.{name} /etc/hosts; {before} exec "$@"'
         machine = ["unshare", "--uts", "--mount", "--propagation=slave", "sh", "-ec", enter, "sh"]
         options = ["--join", token, "--kernel-log", "off", "--pin-cores", "false", "--node-images", IMAGE.parent]
-        daemons.start_stoker(name, *machine, "env", "-u", "STOKER_SERVER", STOKER, "agent", *options, "--private-tmp")
+        options += ["--private-tmp"] if name == "n1" else []
+        daemons.start_stoker(name, *machine, "env", "-u", "STOKER_SERVER", STOKER, "agent", *options)
     until("both nodes have joined", lambda: output("nodes").count("H200") == 2)
 
 

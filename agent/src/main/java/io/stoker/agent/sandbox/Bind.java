@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A folder that a worker's programs find under another name, in a mount namespace of their own.
-/// Mounts that the node gets later, such as an automounter's, reach that namespace.
+/// A folder or file that a worker's programs find under another name, in a mount namespace of their
+/// own. Mounts that the node gets later, such as an automounter's, reach that namespace.
 public record Bind(Path source, Path target) {
+
+    static final Path TMP = Path.of("/tmp");
 
     private static final Duration TRIAL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -19,25 +21,53 @@ public record Bind(Path source, Path target) {
     private static final String MOUNT =
             "LD_PRELOAD= LD_LIBRARY_PATH= /bin/mount -n \"$1\" \"$2\" ${3:+\"$3\"} || exit 126; shift 3\n";
 
+    /// A mount on a file of the node's root would reach the node. So the mount that holds the file
+    /// leaves its peer group meanwhile, and joins it again with `MOVE_MOUNT_SET_GROUP`, for which
+    /// `mount` has no option. Without Perl or Linux 5.15, the file stays the node's.
+    ///
+    /// The calls are `open_tree` (428), `move_mount` (429) and `mount_setattr` (442).
+    private static final String COVER_FILE =
+            """
+            [ ! -x /usr/bin/perl ] || LD_PRELOAD= LD_LIBRARY_PATH= /usr/bin/env -i /usr/bin/perl -e '
+              ($source, $target, $none, $private) = (@ARGV, "", pack("Q4", 0, 0, 1 << 18, 0));
+              syscall(429, -100, $none, -100, $none, 0x100); $! == 2 or exit;
+              open(FILE, "<", $target) or exit; $holder = readlink("/proc/self/fd/" . fileno(FILE));
+              while (1) {
+                ($own, $peer) = map { syscall(428, -100, $holder, $_) } 0, 1;
+                $peer >= 0 or exit;
+                last if syscall(442, $own, $none, 0x1000, $private, 32) == 0;
+                $holder ne "/" or exit; $holder =~ s{(?<=.)/[^/]*$|(?<=^/)[^/]*$}{};
+              }
+              syscall(429, syscall(428, -100, $source, 1), $none, fileno(FILE), $none, 0x44);
+              syscall(429, $peer, $none, $own, $none, 0x144);
+            ' "$1" "$2" || exit 126; shift 2
+            """;
+
     /// {@return the command that makes these mounts in order, and becomes `inner`}
     ///
     /// @param jobMounts whether the job can mount. Its mounts then reach the node, as they do
-    ///   without a namespace, unless more than `/dev/shm` is covered.
+    ///   without a namespace, unless `/tmp` is its own.
     static WorkerCommand around(List<Bind> binds, boolean jobMounts, WorkerCommand inner) {
         if (binds.isEmpty()) {
             return inner;
         }
+        boolean shared = jobMounts && binds.stream().noneMatch(one -> one.target().equals(TMP));
         WorkerCommand command = inner;
         for (Bind bind : binds.reversed()) {
-            command = command.after(mount("--bind", bind.source(), bind.target()));
-        }
-        boolean shared =
-                jobMounts && binds.stream().allMatch(one -> one.target().equals(ShmFolder.NODE));
-        if (shared) {
-            command = command.after(mount("--make-slave", ShmFolder.NODE, ""));
+            command = shared ? bind.hiddenFromNode(command) : command.after(bind.mount());
         }
         String propagation = "--propagation=" + (shared ? "unchanged" : "slave");
         return command.after(List.of("/usr/bin/unshare", "--mount", propagation));
+    }
+
+    private WorkerCommand hiddenFromNode(WorkerCommand inner) {
+        return target.equals(ShmFolder.NODE)
+                ? inner.after(mount()).after(mount("--make-slave", target, ""))
+                : inner.after(ShellFragment.preparing("mounts", COVER_FILE, source, target));
+    }
+
+    private ShellFragment mount() {
+        return mount("--bind", source, target);
     }
 
     private static ShellFragment mount(String option, Path first, Object second) {

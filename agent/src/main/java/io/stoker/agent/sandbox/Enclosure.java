@@ -86,7 +86,7 @@ public final class Enclosure {
     /// {@return a worker's own `/tmp`, where workers have one}
     public Optional<Bind> ownTmp(WorkerDirectory directory) {
         return confinement.privateTmp()
-                ? Optional.of(new Bind(directory.temporary(), Path.of("/tmp")))
+                ? Optional.of(new Bind(directory.temporary(), Bind.TMP))
                 : Optional.empty();
     }
 
