@@ -45,6 +45,7 @@ def make_node() -> None:
         mkdir {HOST}/dev && mount -t tmpfs -o mode=755 dev {HOST}/dev && cd {HOST}/dev
         cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty /dev/fd /dev/std* .
         mkdir pts shm infiniband nvidia-caps-imex-channels && ln -s pts/ptmx ptmx
+        mount -t tmpfs shm shm
         mount -t devpts -o newinstance,ptmxmode=0666 devpts pts && mount --rbind . /dev
         mount -t tmpfs driver /proc/driver
         mkdir -p {IMAGE}/bin && cp "$(command -v busybox)" {IMAGE}/bin && chroot {IMAGE} /bin/busybox --install -s /bin
@@ -198,6 +199,12 @@ def check_cores() -> None:
     cancel(part)
 
 
+def check_shared_memory() -> None:
+    Path("/dev/shm/nodes").touch()
+    script = "ls -A /dev/shm; stat -c %a /dev/shm; touch /dev/shm/left"
+    assert run(script) == run(script) == "1777"
+
+
 def start_registry(registry: str, silent: str) -> None:
     storage = {"filesystem": {"rootdirectory": f"{HOST}/registry"}}
     write(HOST / "registry.yml", json.dumps({"version": "0.1", "storage": storage, "http": {"addr": registry}}))
@@ -280,10 +287,15 @@ def main() -> None:
             check_peers()
             check_mounts()
             check_cores()
+            check_shared_memory()
             check_pulls(registry, silent)
             check_steps(registry)
         with cluster("unused-images", "--image-registries", f"{registry}/team", "--node-image-keep", "2s"):
             check_unused_images(registry)
+    shell("mount -o remount,bind,ro /run")
+    with cluster("read-only-run"):
+        check_shared_memory()
+    shell("mount -o remount,bind,rw /run")
     runc = shutil.which("runc")
     if os.path.isdir("/sys/fs/cgroup/unified"):
         # A hybrid host gives both pure layouts.

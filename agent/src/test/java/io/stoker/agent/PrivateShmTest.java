@@ -152,7 +152,7 @@ class PrivateShmTest {
         Files.createFile(Files.createDirectory(top.resolve("files")).resolve("segment"));
 
         var later = new ShmFolder(Files.createDirectories(directory.resolve("own/9.1.1")));
-        later.join(attempt);
+        later.join(attempt, true);
         assertThat(later.path()).isEqualTo(adopted.path());
         adopted.leave();
         assertThat(later.path().resolve("segment")).exists();
@@ -206,7 +206,7 @@ class PrivateShmTest {
     @Test
     void onlyItsOwnAgentDeletesWhatADeletedWorkerLeft() throws IOException {
         var shm = new ShmFolder(Files.createDirectories(directory.resolve("own/9.1.0")));
-        shm.join(staged.getFileName().toString());
+        shm.join(staged.getFileName().toString(), true);
         Path files = shm.path();
         Trees.delete(shm.worker());
 

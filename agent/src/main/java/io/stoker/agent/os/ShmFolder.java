@@ -12,10 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /// The tmpfs that the workers of one attempt see as their `/dev/shm`. It lies outside the node's
 /// `/dev/shm`, where logind deletes a user's files at logout. It is a file system of its own
-/// because NCCL takes processes whose `/dev/shm` has the same `st_dev` to share memory.
+/// because NCCL takes processes whose `/dev/shm` has the same `st_dev` to share memory. Where the
+/// agent can mount no tmpfs, and for attempts of release 0.4.0, it is a folder in the node's
+/// `/dev/shm`.
 ///
 /// Each worker has a link in its `users`, and the last one to leave deletes it. So the count
 /// survives an agent, and several agents of one machine can share it.
@@ -34,13 +37,16 @@ public record ShmFolder(Path worker) {
     private static final long PAUSE_NANOS = 10_000_000;
 
     public static boolean exists(String attempt) {
-        return Files.exists(top(attempt));
+        return Files.exists(top(attempt, MOUNTS));
     }
 
-    /// Attempts that release 0.4.0 started keep their plain folder in the node's `/dev/shm`.
-    private static Path top(String attempt) {
-        Path old = NODE.resolve(PREFIX + attempt);
-        return Files.exists(old) ? old : MOUNTS.resolve(PREFIX + attempt);
+    /// An attempt keeps the place that its first worker chose.
+    private static Path top(String attempt, Path place) {
+        return Stream.of(NODE, MOUNTS)
+                .map(folder -> folder.resolve(PREFIX + attempt))
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(place.resolve(PREFIX + attempt));
     }
 
     /// Tries to mount one.
@@ -57,8 +63,10 @@ public record ShmFolder(Path worker) {
     }
 
     /// Makes this worker a user of the attempt's folder, which is created if it is the first.
-    public void join(String attempt) throws IOException {
-        Path top = top(attempt);
+    ///
+    /// @param tmpfs the result of [#works]
+    public void join(String attempt, boolean tmpfs) throws IOException {
+        Path top = top(attempt, tmpfs ? MOUNTS : NODE);
         Path link = top.resolve(USERS).resolve(UUID.randomUUID().toString());
         Files.createSymbolicLink(note(), link);
         for (int tries = 1; ; tries++) {
@@ -79,7 +87,8 @@ public record ShmFolder(Path worker) {
     }
 
     private static void create(Path top) throws IOException {
-        if (!Files.isDirectory(MOUNTS)) {
+        boolean tmpfs = top.startsWith(MOUNTS);
+        if (tmpfs && !Files.isDirectory(MOUNTS)) {
             Files.setAttribute(Files.createDirectories(MOUNTS), "unix:mode", 0711);
         }
         try {
@@ -89,9 +98,13 @@ public record ShmFolder(Path worker) {
             return;
         }
         Files.setAttribute(top, "unix:mode", 0711);
-        Files.createDirectory(top.resolve(FILES));
+        Path files = Files.createDirectory(top.resolve(FILES));
         try {
-            mount(top);
+            if (tmpfs) {
+                mount(top);
+            } else {
+                Files.setAttribute(files, "unix:mode", 01777);
+            }
         } catch (IOException refused) {
             delete(top);
             throw refused;

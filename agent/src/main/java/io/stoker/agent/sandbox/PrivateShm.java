@@ -24,6 +24,9 @@ public final class PrivateShm {
     @GuardedBy("this")
     private @Nullable Boolean mountable;
 
+    @GuardedBy("this")
+    private @Nullable Boolean tmpfs;
+
     /// @param variables the worker's, which name its MPS daemon
     /// @param folders what the worker must find under the node's names
     public void prepare(
@@ -43,7 +46,7 @@ public final class PrivateShm {
                 && !usesMps(order, variables)
                 && !wouldHide(directory.files(), folders)
                 && mountable()) {
-            new ShmFolder(directory.path()).join(attempt);
+            new ShmFolder(directory.path()).join(attempt, tmpfs());
         }
     }
 
@@ -101,10 +104,22 @@ public final class PrivateShm {
             if (!mountable) {
                 LoggerFactory.getLogger(PrivateShm.class)
                         .info(
-                                "privateShm: jobs share this node's /dev/shm, because the agent may not mount in /run; run it as root");
+                                "privateShm: jobs share this node's /dev/shm, because the agent may not mount there; run it as root, with a file system mounted at /dev/shm");
             }
         }
         return mountable;
+    }
+
+    private synchronized boolean tmpfs() {
+        if (tmpfs == null) {
+            tmpfs = ShmFolder.works();
+            if (!tmpfs) {
+                LoggerFactory.getLogger(PrivateShm.class)
+                        .warn(
+                                "privateShm: a job's /dev/shm is a folder in the node's, where logind can delete its files, because the agent cannot mount a tmpfs in /run; make /run writable");
+            }
+        }
+        return tmpfs;
     }
 
     /// Tries it: root in a container may not be allowed to mount.
@@ -112,8 +127,7 @@ public final class PrivateShm {
         try {
             return Engine.root()
                     && Files.isWritable(ShmFolder.NODE)
-                    && new Bind(ShmFolder.NODE, ShmFolder.NODE).works()
-                    && ShmFolder.works();
+                    && new Bind(ShmFolder.NODE, ShmFolder.NODE).works();
         } catch (IOException noUnshare) {
             return false;
         }

@@ -5,6 +5,7 @@ import io.stoker.agent.cgroup.Isolation.Held;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.machine.KernelFiles;
 import io.stoker.agent.os.LockedMemory;
+import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.PrivateShm;
 import io.stoker.cli.config.Setting;
@@ -52,7 +53,7 @@ final class IsolationChecks {
         jobUser().ifPresent(checks::add);
         checks.add(containers());
         boolean mounts = PrivateShm.works();
-        SetupChecks.logout(Path.of("/"), mounts).ifPresent(checks::add);
+        SetupChecks.logout(Path.of("/"), mounts && ShmFolder.works()).ifPresent(checks::add);
         if (mounts) {
             checks.add(SetupChecks.laterMounts(KernelFiles.lines(Path.of("/proc/self/mountinfo"))));
         } else {
