@@ -95,9 +95,12 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
     }
 
     /// For the message only: the worker enters the folder itself, see [Handover]. A look at its `.`
-    /// needs the same right.
+    /// needs the same right, except on FUSE, where only a request for access does.
     private boolean canEnter(Path path) {
-        return JobUser.filesOf(user).test(path.resolve("."), Files::isDirectory);
+        return JobUser.filesOf(user)
+                .test(
+                        path.resolve("."),
+                        one -> Files.isDirectory(one) && EffectiveAccess.isExecutable(one));
     }
 
     private boolean isMissing(Path path) {
