@@ -11,10 +11,13 @@
 # needs: sudo sudo
 # needs: git git
 # needs: curl curl
+# needs: /usr/lib/python3/dist-packages/fusepy.py python3-fusepy
 set -uo pipefail
 # shellcheck source=tests/system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 require_test_host
+require /dev/fuse /usr/lib/python3/dist-packages/fusepy.py
+unpack_modules
 archive=${STOKER_ARCHIVE:-$(.ci/build --package)} || exit
 if (($# == 0)); then
   STOKER_ARCHIVE=$archive "$0" check && STOKER_ARCHIVE=$archive "$0" controllers

@@ -70,6 +70,12 @@ unpack_slurm() {
   done
 }
 
+# Unpacks Debian's Environment Modules and Lmod into $MODULE_FILES.
+unpack_modules() {
+  export MODULE_FILES=$STOKER_CACHE/modules
+  unpack_debian "$MODULE_FILES" environment-modules lmod {,lib}tcl8.6 lua5.3 lua-{posix,filesystem,json,term,lpeg}
+}
+
 # Builds, and starts the suite again on a test host where there is one. That has no network, so installing comes
 # first: isolate "$@"
 isolate() {

@@ -27,8 +27,7 @@ require munged /usr/sbin/mariadbd apt-get
 
 unpack_slurm
 if [[ ${2:-} = modules ]]; then
-  export MODULE_FILES=$STOKER_CACHE/modules
-  unpack_debian "$MODULE_FILES" environment-modules lmod {,lib}tcl8.6 lua5.3 lua-{posix,filesystem,json,term,lpeg}
+  unpack_modules
   [[ $1 != stoker ]] || .ci/build || exit
 fi
 if [[ ${1:-} = sites ]]; then

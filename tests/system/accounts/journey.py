@@ -8,6 +8,7 @@ from pathlib import Path
 
 import laptop
 import machines
+import site_nodes
 from cluster import SERVER, TOP, api
 from fixture import keeping_failure, start_process, until
 from laptop import as_root, run, write
@@ -119,7 +120,7 @@ def main() -> None:
     laptop.start_lab(Path(sys.argv[1]), sys.argv[2])
     sign_in()
     failed = []
-    for step in (first_commands, uv, venv, conda, notebook, model):
+    for step in (first_commands, *site_nodes.STEPS, uv, venv, conda, notebook, model):
         try:
             if step.__name__ in sys.argv[3:] or not sys.argv[3:]:
                 step()

@@ -33,7 +33,7 @@ def install(**more: str) -> None:
     commands = re.findall(r"^both\$ (.*)", lab.PAGE.read_text(), re.MULTILINE)
     # Five daemons share this machine, and their optimizing compilers would take most of it.
     machines.VARIABLES["STOKER_JAVA_OPTS"] = "-XX:TieredStopAtLevel=1"
-    machines.create(**more)
+    machines.create(services=False, **more)
     for machine, address in machines.ADDRESSES.items():
         on(machine, "\n".join(one for one in commands if not one.endswith("optimize")))
         on(machine, f"echo 'listen: {address}' >> /etc/stoker/controller.yaml")

@@ -61,7 +61,7 @@ def on(machine: str, text: str) -> str:
 
 
 def start_cluster(build: str) -> None:
-    machines.create()
+    machines.create(services=False)
     on("head", f"cp -r {HERE}/programs {PROGRAMS}; chmod -R a+rX {PROGRAMS}; mkdir -p stoker/bin")
     if build.endswith(".tar.gz"):
         on("head", f"tar -xzf {build} -C stoker --strip-components=1")
