@@ -4,6 +4,7 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.os.TaskQueue;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.trust.Refusal;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -43,6 +44,9 @@ final class ControllerMessages implements Link.Hearer {
     @Override
     public void heard(long stream, ToAgent message) {
         boolean current = stream == newestStream.getAsLong();
+        if (message.getRefused().getCode().equals(Refusal.COPIED_NODE.word())) {
+            foreignFiles.refusedAsCopy();
+        }
         switch (message.getMessageCase()) {
             case REPORT_SEEN, HEARTBEATS_SEEN, QUERY_WITNESS -> {}
             case HEARTBEAT_SEEN -> disk.executeUnlessBlocked(() -> serve(stream, current, message));

@@ -86,7 +86,10 @@ final class DiskActions {
 
     private void write(AgentAction.Remember fact) {
         switch (fact) {
-            case AgentAction.RememberStart start -> journal.start(start.key(), start.process());
+            case AgentAction.RememberStart start -> {
+                journal.start(start.key(), start.process());
+                foreignFiles.ran(start.key().jobId());
+            }
             case AgentAction.RememberExit end -> {
                 journal.exit(end.key(), end.exit(), end.report());
                 processes.exitTime(end.key()).record(0);

@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.checkpoints.CheckpointKeeper;
+import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.TaskQueue;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.model.Timeline.Fork;
@@ -17,11 +18,13 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -49,6 +52,12 @@ final class ForeignFiles {
     private final Directories directories;
     private final CheckpointKeeper checkpoints;
     private final boolean sharesOutputs;
+    private final HighestJob highest;
+    private final long place;
+
+    /// A copy that registered whenever its original is away would stop that node's jobs.
+    private volatile boolean copy;
+
     private final Supplier<String> cluster;
     private final Executor reader = TaskQueue.pool("stoker-lineage", 1, 1);
     private Optional<String> failure = Optional.empty();
@@ -76,6 +85,9 @@ final class ForeignFiles {
         this.sharesOutputs = !directories.outputs().equals(data.resolve("outputs"));
         this.lineage = read(data.resolve("timelines"));
         this.claimed = lineage;
+        this.highest =
+                new HighestJob(data.resolve("highest-job"), highestIn(directories.workers()));
+        this.place = place(data);
         this.sharedLineage = sharesOutputs ? read(sharedFile()) : "";
     }
 
@@ -97,11 +109,43 @@ final class ForeignFiles {
         FromAgent.Builder described = message.toBuilder();
         described
                 .getRegisterBuilder()
+                .setPlace(place)
+                .setIsCopy(copy)
                 .getFilesBuilder()
+                .setHighestJobId(highest.number())
                 .setCluster(cluster.get())
                 .setLineage(claimed)
                 .setOutputsLineage(sharedLineage);
         return described.build();
+    }
+
+    /// Notes a job that starts here. Runs on the queue of [DiskActions].
+    void ran(long jobId) {
+        highest.ran(jobId);
+    }
+
+    /// A controller has found that this directory is a copy of a connected node's.
+    void refusedAsCopy() {
+        copy = true;
+    }
+
+    private static long place(Path data) {
+        try {
+            Object inode = Files.readAttributes(data, BasicFileAttributes.class).fileKey();
+            return (long) ProcessStat.bootId().hashCode() << 32
+                    | Objects.hashCode(inode) & 0xffffffffL;
+        } catch (IOException unknown) {
+            return 0;
+        }
+    }
+
+    private static long highestIn(Path folder) {
+        return Stream.of(Objects.requireNonNullElse(folder.toFile().list(), new String[0]))
+                .map(NUMBERED::matcher)
+                .filter(Matcher::matches)
+                .mapToLong(name -> Long.parseLong(name.group(1)))
+                .max()
+                .orElse(0);
     }
 
     /// Moves the files. Runs on the queue of [DiskActions], before any order of the same stream.
@@ -138,6 +182,11 @@ final class ForeignFiles {
         }
         directories.deletions().forget(fork);
         unfinished = Fork.NONE;
+        long next = answer.getFiles().getNextJobId();
+        if (next > 0 && highest.number() >= next) {
+            // The controller has not skipped these numbers, so they were another cluster's.
+            highest.set(next - 1);
+        }
         if (sharesOutputs) {
             setAsideShared(answer.getOutputs());
         }

@@ -60,7 +60,8 @@ final class AgentSession implements AgentProtocol.Agent {
                         sender.hardware());
         this.machine = sender.machine();
         this.incarnation = sender.incarnation();
-        this.files = new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""));
+        this.files =
+                new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""), 0);
         this.controllers = controllers;
         this.toAgent = toAgent;
         this.agent = agent;

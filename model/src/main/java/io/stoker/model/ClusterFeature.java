@@ -166,6 +166,7 @@ public enum ClusterFeature {
     SCHEDULES_AWAIT_STOPS(17),
     KERNEL_ERRORS_IN_DRAINS(17),
     RESERVED_NAMES(17),
+    USED_JOB_NUMBERS(17),
     QUEUE_NO_INHERIT(17, "queues with noInherit"),
     RESUME_CHOICES(17, "requeues with resume or restart");
 

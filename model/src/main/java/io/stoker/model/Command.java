@@ -446,6 +446,13 @@ public sealed interface Command
     /// @param follows id of the current timeline, 0 for none
     record StartTimeline(long at, long id, long follows) implements ClusterCommand {}
 
+    /// A node has run jobs with numbers that this journal has not handed out, or has handed out
+    /// again, as after a restore.
+    ///
+    /// @param first the lowest number that meant another job to the node
+    /// @param last the highest that it has run
+    record SkipJobNumbers(long at, String node, long first, long last) implements ClusterCommand {}
+
     /// Keeps nodes for a time.
     ///
     /// @param firstAt when its first time begins: its start, or the first time of its rule, filled

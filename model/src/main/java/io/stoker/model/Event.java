@@ -30,6 +30,7 @@ public sealed interface Event
                 TopologyEvent,
                 PoolEvent,
                 PriceEvent,
+                JobNumbersSkipped,
                 ServiceEvent {
 
     /// {@return what the event is about}
@@ -163,8 +164,7 @@ public sealed interface Event
         }
     }
 
-    /// A task of an array got a record of its own: it is about to start, or somebody singled it
-    /// out.
+    /// A task of an array got a record of its own: it is about to start, or was singled out.
     ///
     /// @param jobId the task's number, which was kept for it
     /// @param arrayId its array

@@ -36,6 +36,7 @@ public final class RequiredFeature {
                             .anyMatch(ServiceStatus.Replica::needsCode) ->
                     ClusterFeature.REASON_CODES;
             case Command.SetNodeSelector _ -> ClusterFeature.SELECTOR_CHANGES;
+            case Command.SkipJobNumbers _ -> ClusterFeature.USED_JOB_NUMBERS;
             case Command.StartTimeline _ -> ClusterFeature.TIMELINES;
             case Command.StepClock _ -> ClusterFeature.CLOCK_STEPS;
             case Command.UpdateJob _ -> ClusterFeature.JOB_UPDATES;

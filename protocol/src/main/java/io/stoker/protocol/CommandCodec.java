@@ -264,6 +264,12 @@ public final class CommandCodec {
             case Command.RaiseFeatureLevel c ->
                     record.setRaiseFeatureLevel(
                             CommandRecord.RaiseFeatureLevel.newBuilder().setLevel(c.level()));
+            case Command.SkipJobNumbers c ->
+                    record.setSkipJobNumbers(
+                            CommandRecord.SkipJobNumbers.newBuilder()
+                                    .setNode(c.node())
+                                    .setFirst(c.first())
+                                    .setLast(c.last()));
             case Command.StartTimeline c ->
                     record.setStartTimeline(
                             CommandRecord.StartTimeline.newBuilder()
@@ -390,6 +396,12 @@ public final class CommandCodec {
                 case RAISE_FEATURE_LEVEL ->
                         new Command.RaiseFeatureLevel(
                                 record.getAt(), record.getRaiseFeatureLevel().getLevel());
+                case SKIP_JOB_NUMBERS ->
+                        new Command.SkipJobNumbers(
+                                record.getAt(),
+                                record.getSkipJobNumbers().getNode(),
+                                record.getSkipJobNumbers().getFirst(),
+                                record.getSkipJobNumbers().getLast());
                 case START_TIMELINE ->
                         new Command.StartTimeline(
                                 record.getAt(),

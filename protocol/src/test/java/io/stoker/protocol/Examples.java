@@ -382,6 +382,7 @@ final class Examples {
                                 AT + 86_400_000),
                         "root"));
         all.put("RaiseFeatureLevel", new Command.RaiseFeatureLevel(AT, 2));
+        all.put("SkipJobNumbers", new Command.SkipJobNumbers(AT, "n1", 12, 4_711));
         all.put("StartTimeline", new Command.StartTimeline(AT, -7, 3));
         all.put(
                 "RecordUsage",

@@ -43,7 +43,8 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(70)) {
+        return switch (draws.below(71)) {
+            case 70 -> new Command.SkipJobNumbers(at, "n1", number(), number());
             case 69 ->
                     new UseCommand.RecordUse(
                             at,

@@ -51,8 +51,9 @@ public final class Backup {
             "stoker backup 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST_BYTES = 32;
 
-    /// Numbers that the old cluster may have given after the backup was taken.
-    private static final long JOBS_SINCE = 1_000;
+    /// Numbers that the old cluster may have given after the backup was taken. Nodes report higher
+    /// ones, but jobs are submitted before the nodes are back.
+    private static final long JOBS_SINCE = 1_000_000;
 
     private static final long EPOCHS_SINCE = 1_000_000;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
+import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.testing.FileDamage;
 import io.stoker.testing.SeededRange;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -186,7 +188,11 @@ class EveryFileDamagedTest {
 
             three.stop("c");
             Files.move(c, directory.resolve("away"));
-            three.join("c");
+            JournalMember who = three.get("c").who();
+            three.open(
+                    who,
+                    Optional.of(
+                            three.leader().journal().membership().admit(who, Optional.empty())));
             three.awaitJobs(6, "a", "b", "c");
         }
     }

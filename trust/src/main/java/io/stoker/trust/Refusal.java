@@ -20,6 +20,8 @@ public enum Refusal {
     BAD_TOKEN,
     /// Joins or registers under a name that a machine has.
     NAME_TAKEN,
+    /// Registers with a copy of the directory of a node that is connected.
+    COPIED_NODE,
     /// Its clock is too far from the controller's.
     CLOCK_SKEW,
     /// Speaks of an attempt that is over.

@@ -90,6 +90,10 @@ final class OperatorSteps {
                     "secret" ->
                     new TeamSteps(client).run(step);
             case "access" -> access(step);
+            case "used-numbers" ->
+                    client.send(at ->
+                            new Command.SkipJobNumbers(
+                                    at, "n1", 1, client.state().nextJobId() + step.number(1)));
             case "failover" -> failOver();
             case "upgrade-from" -> {} // FeatureTrial runs it, since it adds checks.
             case "deferred-drain" -> new FailoverSteps(client, this::failOver).deferredDrain();

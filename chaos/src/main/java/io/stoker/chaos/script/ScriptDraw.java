@@ -438,6 +438,9 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 5) {
             reservedLabels();
         }
+        if (seed % 29 == 4) {
+            steps.add(new Step(100 + seed % 900, "used-numbers 5000"));
+        }
     }
 
     private void reservedLabels() {

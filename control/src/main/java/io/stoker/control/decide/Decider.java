@@ -101,6 +101,7 @@ public final class Decider {
             case Command.RecordUsage c -> UsageDecisions.decide(state, c);
             case Command.SetSigningKey c -> AccessDecisions.setKey(state, c);
             case Command.RaiseFeatureLevel c -> raise(state, c);
+            case Command.SkipJobNumbers c -> UsedNumbers.decide(state, c);
             case Command.StartTimeline c -> startTimeline(state, c);
             case Command.DeleteSchedule c -> ScheduleDecisions.delete(state, c);
             case Command.RunSchedule c -> ScheduleDecisions.run(state, c);

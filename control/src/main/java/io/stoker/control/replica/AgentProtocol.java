@@ -45,6 +45,9 @@ public final class AgentProtocol {
     /// A shorter delay between an exit and its report is the node's ordinary clean-up.
     private static final long LATE_EXIT_MILLIS = 3_000;
 
+    /// One node's word must not use up the job numbers, which Slurm's tools keep in 32 bits.
+    private static final long MAX_SKIPPED_NUMBERS = 100_000_000;
+
     /// A registration.
     ///
     /// @param running all workers that the agent knows
@@ -150,17 +153,48 @@ public final class AgentProtocol {
                     hello.files().filter(claim -> claim.own().outdated(state)).isPresent());
             return;
         }
-        propose(hello, spec, forks);
+        long highest = hello.files().map(Lineage.Claim::highestJob).orElse(0L);
+        if (ranUnknownJobs(hello, highest, forks.own(), state)) {
+            // Before the registration, which lets jobs start here and submissions go on.
+            controller.propose(
+                    at -> new Command.SkipJobNumbers(at, spec.name(), forks.own().jobId(), highest),
+                    (outcome, failure) -> {
+                        if (outcome == null || outcome instanceof Outcome.NotLeader) {
+                            agent.refuse("not_registered", "job numbers were not stored", "");
+                        } else {
+                            propose(hello, spec, forks);
+                        }
+                    });
+        } else {
+            propose(hello, spec, forks);
+        }
+    }
+
+    /// A new cluster on the nodes of an old one counts from 1, as its operator expects.
+    private static boolean ranUnknownJobs(
+            Hello hello, long highest, Fork fork, ClusterState state) {
+        return state.has(ClusterFeature.USED_JOB_NUMBERS)
+                && hello.files()
+                        .filter(claim ->
+                                !claim.otherCluster()
+                                        || claim.own().meets(state)
+                                        || isMember(hello, state))
+                        .isPresent()
+                && highest >= fork.jobId()
+                && highest - state.nextJobId() < MAX_SKIPPED_NUMBERS;
     }
 
     private static Forks forks(Lineage.Claim claim, Hello hello, ClusterState state) {
-        boolean member =
-                state.knownNode(hello.spec().name()) instanceof Node node
-                        && Registration.read(node.incarnation())
-                                .sameLife(new Registration(hello.incarnation(), 0));
+        boolean member = isMember(hello, state);
         return new Forks(
                 claim.own().fork(state, claim.otherCluster(), member),
                 claim.outputs().sharedFork(state, member));
+    }
+
+    private static boolean isMember(Hello hello, ClusterState state) {
+        return state.knownNode(hello.spec().name()) instanceof Node node
+                && Registration.read(node.incarnation())
+                        .sameLife(new Registration(hello.incarnation(), 0));
     }
 
     private void findLeader(Hello hello) {

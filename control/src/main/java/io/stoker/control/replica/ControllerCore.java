@@ -72,6 +72,7 @@ public final class ControllerCore {
     private final Map<Long, Reply> requests = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> replies = new ArrayDeque<>();
     private final Consumer<Effect> effects = this::carryOut;
+    private final EarlySubmissions early = new EarlySubmissions();
     private Brain brain;
     private SteadyClock clock;
     private long term;
@@ -136,6 +137,10 @@ public final class ControllerCore {
     public void tell(long now, Input input) {
         // The host may have read `now` before a step in the same turn.
         brain.step(Math.max(now, steppedToAt), input, effects);
+        if (input instanceof Input.Connected || input instanceof Input.Follow) {
+            early.end();
+            early.due(now).forEach(request -> tell(now, request));
+        }
         if (input instanceof Input.Committed done
                 && done.command() instanceof Command.StepClock
                 && (leading() || clock.heldStepMillis() > 0)) {
@@ -150,7 +155,10 @@ public final class ControllerCore {
     public void request(long now, Command command, Reply reply) {
         long id = nextRequestId++;
         requests.put(id, reply);
-        tell(now, new Input.Request(id, command));
+        var request = new Input.Request(id, command);
+        if (!early.keeps(now, request)) {
+            tell(now, request);
+        }
     }
 
     /// {@return the answer that a request would get in the present state, which stays as it is}
@@ -210,6 +218,9 @@ public final class ControllerCore {
         // Agents learn the timeline when they register, so none may be registered now.
         if (!led && !startedTimeline && state().has(ClusterFeature.TIMELINES)) {
             long now = clock.now();
+            if (!host.hasPeers()) {
+                early.begin(now, state());
+            }
             request(
                     now,
                     new Command.StartTimeline(
@@ -252,6 +263,7 @@ public final class ControllerCore {
     }
 
     public void wakeIfDue(long now) {
+        early.due(now).forEach(request -> tell(now, request));
         if (leading() && clock.heldStepMillis() > 0 && now >= nextStepAt) {
             long at = clock.now();
             nextStepAt = at + RETRY_PAUSE_MILLIS;

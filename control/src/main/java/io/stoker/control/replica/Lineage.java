@@ -1,6 +1,7 @@
 package io.stoker.control.replica;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Timeline;
 import io.stoker.model.Timeline.Fork;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ public record Lineage(List<Timeline> timelines) {
     ///
     /// @param otherCluster whether it last registered with a cluster of another id
     /// @param outputs the lineage of an output folder that other nodes may use too
-    public record Claim(boolean otherCluster, Lineage own, Lineage outputs) {}
+    /// @param highestJob the highest job number that the node has run, 0 if it does not say
+    public record Claim(boolean otherCluster, Lineage own, Lineage outputs, long highestJob) {}
 
     /// What the agent must do before it takes orders.
     ///
@@ -29,9 +31,12 @@ public record Lineage(List<Timeline> timelines) {
     /// @param diverged whether the journal lacks that timeline
     /// @param fork files beyond it are set aside
     /// @param lineage the text to store afterwards
-    public record Verdict(boolean newTimeline, boolean diverged, Fork fork, String lineage) {
+    /// @param nextJobId the node forgets that it has run higher numbers, which were another
+    ///   cluster's; 0 if it keeps them
+    public record Verdict(
+            boolean newTimeline, boolean diverged, Fork fork, String lineage, long nextJobId) {
         /// For an agent that says nothing about its files.
-        public static final Verdict NONE = new Verdict(false, false, Fork.NONE, "");
+        public static final Verdict NONE = new Verdict(false, false, Fork.NONE, "", 0);
     }
 
     /// Skips damaged entries, so that a damaged file counts as an older or a missing one.
@@ -80,6 +85,11 @@ public record Lineage(List<Timeline> timelines) {
         return outdated(state) ? fork(state, false, member) : Fork.NONE;
     }
 
+    /// {@return whether the folder was ever used in this journal}
+    boolean meets(ClusterState state) {
+        return timelines.stream().anyMatch(one -> known(one, state));
+    }
+
     /// {@return whether the folder was last used in another timeline than the current one}
     boolean outdated(ClusterState state) {
         return !timelines.isEmpty() && timelines.getLast().id() != state.timelines().currentId();
@@ -96,7 +106,12 @@ public record Lineage(List<Timeline> timelines) {
                         .map(Lineage::text)
                         .collect(Collectors.joining());
         boolean diverged = !timelines.isEmpty() && !known(timelines.getLast(), state);
-        return new Verdict(outdated(state), diverged, fork, text);
+        return new Verdict(
+                outdated(state),
+                diverged,
+                fork,
+                text,
+                state.has(ClusterFeature.USED_JOB_NUMBERS) ? state.nextJobId() : 0);
     }
 
     private static String text(Timeline one) {

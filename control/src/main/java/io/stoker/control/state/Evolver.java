@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
+import io.stoker.model.JobNumbersSkipped;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
@@ -78,6 +79,7 @@ public final class Evolver {
             case Event.TokenRevoked e -> state.tokens.remove(e.id());
             case Event.SigningKeySet e -> state.signingKey = Optional.of(e.key());
             case Event.NotificationsRemoved e -> e.ids().forEach(state.notifications::remove);
+            case JobNumbersSkipped e -> state.nextJobId = e.nextJobId();
             case Event.TimelineStarted e -> state.timelines.store(state, e.timeline());
             case Event.FeatureLevelRaised e -> state.setFeatureLevel(e.level());
             case Event.ReservationEvent e -> state.reservations.evolve(state, e);

@@ -14,11 +14,15 @@ import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.testing.Slow;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +96,77 @@ class ReplacedJournalIT {
     }
 
     @Test
+    void anOlderCopyNumbersAboveWhatTheNodeHasRunAndHoldsWhatWouldOverwrite() throws Exception {
+        Files.writeString(
+                folder.resolve("job.yaml"),
+                "{launcher: batch, workdir: %s, output: 'out-%%j', run: \"#!/bin/sh\\necho new\\n\"}"
+                        .formatted(folder));
+        try (var _ = agent("n1")) {
+            try (var _ = controller("c")) {
+                leave("kept", 1);
+            }
+            copy("c", "copy");
+            copy("c", "second");
+            try (var _ = controller("c")) {
+                leave("lost", 2);
+                leave("gone", 3);
+            }
+            // The submission comes before the node's registration.
+            try (var _ = controller("copy")) {
+                leave("new", 4);
+            }
+        }
+        Files.writeString(folder.resolve("out-2"), "earlier");
+
+        try (var _ = controller("second")) {
+            run("submit", "job.yaml");
+            try (var _ = agent("n1")) {
+                TestWaits.await().until(() -> run("why", "2").contains("used job numbers"));
+                leave("newer", 5);
+                assertThat(folder.resolve("out-2")).hasContent("earlier");
+                run("release", "2");
+                run("wait", "2");
+            }
+        }
+        assertThat(folder.resolve("out-2")).content().endsWith("new\n");
+    }
+
+    @Test
+    void aCopyOfAConnectedNodeStaysOutAndAMovedNodeReturns() throws Exception {
+        try (var _ = controller("c")) {
+            try (var _ = agent("n1", "n1", "127.0.0.2")) {
+                leave("first", 1);
+            }
+            copy("n1", "clone");
+            AgentProcess original = agent("n1", "n1", "127.0.0.3");
+            awaitAddress("127.0.0.3");
+            try (var _ = agent("n1", "clone", "127.0.0.4")) {
+                try (original) {
+                    TestWaits.await().until(() -> refusedCopies() > 0);
+                    leave("second", 2);
+                }
+                double before = refusedCopies();
+                TestWaits.await().until(() -> refusedCopies() > before);
+                awaitAddress("127.0.0.3");
+            }
+        }
+        assertThat(folder.resolve("n1/agent/outputs/2/file")).hasContent("second-output");
+    }
+
+    private void awaitAddress(String address) {
+        TestWaits.await().until(() -> run("nodes -o", "json").contains('"' + address + '"'));
+    }
+
+    private double refusedCopies() throws IOException {
+        try (InputStream in = URI.create(url + "/metrics").toURL().openStream()) {
+            Matcher count =
+                    Pattern.compile("reason=\"copied_node\"} (\\S+)")
+                            .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            return count.find() ? Double.parseDouble(count.group(1)) : 0;
+        }
+    }
+
+    @Test
     void twoRestoresOfOneBackupShareNoOutputsOnASharedFolder() throws Exception {
         common = common.with(Setting.NODE_OUTPUTS, folder + "/shared", "test");
         try (var _ = agent("n1")) {
@@ -102,25 +177,25 @@ class ReplacedJournalIT {
             }
             run("restore backup --data-dir", "once");
             try (var _ = controller("once")) {
-                leave("lost", 1002);
+                leave("lost", 1_000_002);
             }
         }
         run("restore backup --data-dir", "twice");
         try (var _ = controller("twice")) {
             run("drain", "n1");
             try (var _ = agent("n2")) {
-                leave("new", 1002);
+                leave("new", 1_000_002);
                 try (var _ = agent("n1")) {
                     run("drain", "n2");
                     run("undrain", "n1");
-                    leave("newer", 1003);
+                    leave("newer", 1_000_003);
                 }
             }
         }
         assertThat(setAside("shared"))
                 .contains("later-output", "lost-output")
                 .doesNotContain("kept", "new");
-        assertThat(folder.resolve("shared/1002/file")).hasContent("new-output");
+        assertThat(folder.resolve("shared/1000002/file")).hasContent("new-output");
     }
 
     /// Runs a job that shows what it finds, and leaves a log, an output and a checkpoint file.
@@ -156,8 +231,13 @@ class ReplacedJournalIT {
     }
 
     private AgentProcess agent(String name) {
+        return agent(name, name, "127.0.0.1");
+    }
+
+    private AgentProcess agent(String name, String directory, String address) {
         return AgentProcess.start(
-                common.with(Setting.DATA_DIR, folder + "/" + name, "test")
+                common.with(Setting.DATA_DIR, folder + "/" + directory, "test")
+                        .with(Setting.NODE_ADDRESS, address, "test")
                         .with(Setting.NODE_NAME, name, "test"),
                 Optional.empty());
     }

@@ -7,6 +7,8 @@ import io.stoker.model.ClusterFeature;
 public final class AutomaticHold {
     public static final String IDLE = "idle rule";
     public static final String OVERRUN = "overrun rule";
+    public static final String USED_NUMBER =
+            "the rule for used job numbers (it may overwrite an earlier job's output file)";
 
     /// Followed by the failure that a rule of the job names.
     public static final String FAILURE_RULE = "rule for ";
@@ -29,6 +31,7 @@ public final class AutomaticHold {
         return ClusterFeature.AUTOMATIC_HOLDS.isOn(featureLevel)
                 && (heldBy.equals(IDLE)
                         || heldBy.equals(OVERRUN)
+                        || heldBy.equals(USED_NUMBER)
                         || heldBy.startsWith(FAILURE_RULE)
                         || heldBy.startsWith(EXIT_CODE));
     }

@@ -139,6 +139,7 @@ final class CommandRules {
                     Command.SetSigningKey _,
                     Command.RecordUsage _,
                     Command.StartTimeline _,
+                    Command.SkipJobNumbers _,
                     Command.RaiseFeatureLevel _ ->
                     throw internal();
         }

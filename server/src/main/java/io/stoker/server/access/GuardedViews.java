@@ -13,6 +13,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.InheritedSetting;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobNumbersSkipped;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
@@ -158,6 +159,7 @@ final class GuardedViews implements Views {
                     TopologyEvent _,
                     PoolEvent _,
                     PriceEvent _,
+                    JobNumbersSkipped _,
                     Event.PowerEvent _,
                     Event.ClusterEvent _ ->
                     true;

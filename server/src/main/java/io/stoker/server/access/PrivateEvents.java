@@ -5,6 +5,7 @@ import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.IssuerUserEvent;
+import io.stoker.model.JobNumbersSkipped;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.PodEvent;
 import io.stoker.model.PoolEvent;
@@ -56,6 +57,7 @@ final class PrivateEvents {
                     Event.GeneratorChanged _,
                     Event.FeatureLevelRaised _,
                     Event.TimelineStarted _,
+                    JobNumbersSkipped _,
                     Event.NotificationsRemoved _,
                     DecommissionEvent.DecommissionStarted _,
                     TopologyEvent.TopologySet _,

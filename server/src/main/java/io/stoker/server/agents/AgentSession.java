@@ -53,6 +53,7 @@ import io.stoker.trust.UntrustedException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final LiveShell shell;
     private final AgentProtocol protocol;
     private final NodeNews news;
+    private final NodePresence presence;
     private final NodeUse use;
     private final OrderQueue orders;
     private final NodeTestWire tests;
@@ -98,6 +100,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         this.shell = shell;
         this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
         this.reports = new WorkerReports(shell, protocol, peer);
+        this.presence = new NodePresence(heartbeatMillis);
         this.news = new NodeNews(shell);
         this.use = new NodeUse(shell, heartbeatMillis);
         this.tests = new NodeTestWire(shell);
@@ -161,15 +164,39 @@ final class AgentSession implements StreamObserver<FromAgent> {
         try {
             Registrations.requireClock(spec.name(), message, shell.now());
             endpoint.requireFree(spec.name(), message.getIncarnation());
+            if (!isOriginal(spec.name(), message)) {
+                end(NodePresence.UNDECIDED, "another stream of this node is still open");
+                return;
+            }
         } catch (UntrustedException refused) {
             endpoint.refused(refused);
             end(refused.refusal().word(), String.valueOf(refused.getMessage()));
             return;
         }
 
+        presence.registers(message, monotonicMillis());
         pullsImages = message.getPullsImages();
         unpacks = ClusterFeature.COMPRESSED_MESSAGES.isOn(message.getFeatureLevel());
         protocol.register(Registrations.decode(spec, message, endpoint));
+    }
+
+    /// {@return false while it cannot be told from a copy}
+    private boolean isOriginal(String name, Register message) throws UntrustedException {
+        NodePresence.Verdict verdict =
+                message.getIsCopy()
+                        ? NodePresence.Verdict.COPY
+                        : endpoint.session(name)
+                                .filter(other -> other != this)
+                                .map(other -> other.presence.judge(message, monotonicMillis()))
+                                .orElse(NodePresence.Verdict.SAME_NODE);
+        if (verdict == NodePresence.Verdict.COPY) {
+            throw NodePresence.refusal(name);
+        }
+        return verdict == NodePresence.Verdict.SAME_NODE;
+    }
+
+    private static long monotonicMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     private boolean knowsCapabilities() {
@@ -357,6 +384,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             return Optional.empty();
         }
         int id = node.get().id();
+        presence.heard(monotonicMillis());
         tellAccess();
         shell.viewStore().heard(id, shell.now());
         news.hear(id, message);

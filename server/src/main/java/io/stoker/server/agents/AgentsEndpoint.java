@@ -261,6 +261,14 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         }
     }
 
+    /// {@return the open stream of a node that is not lost}
+    Optional<AgentSession> session(String name) {
+        return shell.views()
+                .nodeByName(name)
+                .filter(node -> node.state() != NodeState.LOST)
+                .map(node -> sessions.get(node.id()));
+    }
+
     private boolean inUse(NodeImage node) {
         boolean works =
                 node.heldCpuMilli() > 0

@@ -59,7 +59,8 @@ final class Registrations {
                         !claim.getCluster().isEmpty()
                                 && !claim.getCluster().equals(endpoint.cluster()),
                         Lineage.parse(claim.getLineage()),
-                        Lineage.parse(endpoint.olderAgentSeen ? "" : claim.getOutputsLineage())));
+                        Lineage.parse(endpoint.olderAgentSeen ? "" : claim.getOutputsLineage()),
+                        claim.getHighestJobId()));
     }
 
     static FileVerdict.Builder encode(Lineage.Verdict verdict) {
@@ -68,6 +69,7 @@ final class Registrations {
                 .setFirstEpoch(verdict.fork().epoch())
                 .setLineage(verdict.lineage())
                 .setNewTimeline(verdict.newTimeline())
+                .setNextJobId(verdict.nextJobId())
                 .setDiverged(verdict.diverged());
     }
 

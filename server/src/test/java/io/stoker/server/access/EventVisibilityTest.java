@@ -7,6 +7,7 @@ import io.stoker.model.Command;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
+import io.stoker.model.JobNumbersSkipped;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeFaultEvent;
@@ -68,6 +69,7 @@ class EventVisibilityTest {
                     new Event.FaultClosed(1, "root"),
                     new Event.ReservationEnded("talk", ""),
                     new Event.PowerBudgetDeleted(Level.CLUSTER, "", "root"),
+                    new JobNumbersSkipped(9, "n1"),
                     new Event.FeatureLevelRaised(2));
 
     private static final List<Event> HIDDEN =

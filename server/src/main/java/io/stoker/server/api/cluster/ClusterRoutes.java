@@ -10,6 +10,7 @@ import io.stoker.api.cluster.ServerVersion;
 import io.stoker.api.stream.EventBatch;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Event;
+import io.stoker.model.JobNumbersSkipped;
 import io.stoker.model.PolicySpec;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
@@ -97,7 +98,14 @@ public final class ClusterRoutes implements ResourceApi {
 
     @Override
     public List<EventFamily<?>> events() {
-        return List.of(new EventFamily<>(Event.ClusterEvent.class, ClusterRoutes::describe));
+        return List.of(
+                new EventFamily<>(Event.ClusterEvent.class, ClusterRoutes::describe),
+                new EventFamily<>(
+                        JobNumbersSkipped.class,
+                        e ->
+                                EventText.of(
+                                        "job numbers go on at %d, because node %s has run lower ones",
+                                        e.nextJobId(), e.node())));
     }
 
     private static EventText describe(Event.ClusterEvent event) {
