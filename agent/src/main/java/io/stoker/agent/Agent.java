@@ -228,7 +228,7 @@ public final class Agent implements AutoCloseable {
                         config.version(),
                         !config.host().registries().allowed().isEmpty());
         long startedAt = now();
-        Predecessor left = inheritance.take(directory.path(), lease.state());
+        Predecessor left = inheritance.take(directory, lease.state());
         running.addAll(left.running().keySet());
         lease.adopt(left);
         use.meters().adopt(running);

@@ -5,6 +5,7 @@ import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.Recent;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
+import io.stoker.agent.workdir.CheckedLines;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Timeline.Fork;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Lines go to the operating system at once, so that they outlive the process; they are not forced
 /// to the disk, because a machine that loses them has lost its workers too, which the boot id
-/// tells. One writer: the queue of [DiskActions].
+/// tells. Each write has a checksum: see [CheckedLines]. One writer: the queue of [DiskActions].
 final class AgentJournal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentJournal.class);
     private static final long REWRITE_BYTES = 8 << 20;
@@ -104,6 +105,11 @@ final class AgentJournal implements AutoCloseable {
     /// {@return workers that ended not long ago}
     Map<WorkerKey, WorkerExit> ends() {
         return new LinkedHashMap<>(ends.oldestFirst());
+    }
+
+    /// {@return whether older ends may have been dropped to make room}
+    boolean dropsEnds() {
+        return ends.oldestFirst().size() >= MOST_ENDS;
     }
 
     /// {@return number of the next report}
@@ -207,7 +213,7 @@ final class AgentJournal implements AutoCloseable {
         buffer.setLength(0);
         if (!incomplete) {
             try {
-                write(channel, lines);
+                write(channel, CheckedLines.seal(lines));
             } catch (IOException diskFull) {
                 // Half a line with another one behind it would keep the next agent from starting.
                 incomplete = true;
@@ -262,9 +268,10 @@ final class AgentJournal implements AutoCloseable {
             text.append(termLine()).append('\n');
         }
         text.append("next ").append(nextReport).append('\n');
+        // The first checksum tells a file that was cut short from one of an earlier release.
+        String sealed = CheckedLines.seal("") + CheckedLines.seal(text.toString());
         AtomicFile.secret(file)
-                .writeDurably(next ->
-                        Files.write(next, text.toString().getBytes(StandardCharsets.UTF_8)));
+                .writeDurably(next -> Files.write(next, sealed.getBytes(StandardCharsets.UTF_8)));
         rewriteAtBytes = Math.max(REWRITE_BYTES, 2L * text.length());
         return FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     }
@@ -351,10 +358,14 @@ final class AgentJournal implements AutoCloseable {
                 + exit.message().replace('\n', ' ').replace('\r', ' ');
     }
 
-    /// A last line without its end was being written when the agent died: it does not count.
     private void read(byte[] bytes) {
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+        CheckedLines checked = CheckedLines.read(bytes);
+        if (checked.damaged()) {
+            LOG.warn(
+                    "{} is damaged; the agent uses its intact parts and the workers' folders. Check the disk",
+                    file);
+        }
+        List<String> lines = checked.lines();
         for (int i = 0; i < lines.size(); i++) {
             try {
                 read(lines.get(i));

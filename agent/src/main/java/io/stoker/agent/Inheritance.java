@@ -5,22 +5,30 @@ import io.stoker.agent.core.WitnessState;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.notify.Voices;
+import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
+import io.stoker.agent.process.WarmSpares;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.ExitTime;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerExitBuilder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,29 +44,22 @@ record Inheritance(
         ObjLongConsumer<WorkerKey> hear,
         BiConsumer<WorkerKey, CheckpointReport> keep) {
     private static final Logger LOG = LoggerFactory.getLogger(Inheritance.class);
+    private static final Pattern WORKER = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})\\.(\\d{1,9})");
 
     /// Adopts those that live, and writes down how the others ended. Report numbers go on from the
     /// clock, so that no number is used twice even where the last ones were not written down.
-    ///
-    /// @param data the agent's directory
-    Predecessor take(Path data, WitnessState witnesses) throws IOException {
+    Predecessor take(DataDirectory directory, WitnessState witnesses) throws IOException {
+        Path data = directory.path();
         OptionalLong leaseLeftMillis = LeaseGuard.leftMillis(data);
         long leaseReadAt = LeaseGuard.now();
+        recoverStarts();
         Map<WorkerKey, Boolean> unfinished = journal.started();
         Map<WorkerKey, Predecessor.Found> alive = new LinkedHashMap<>();
         long report = Math.max(journal.nextReport(), System.currentTimeMillis() * 1_000);
         journal.countFrom(report);
         for (Map.Entry<WorkerKey, Boolean> worker : unfinished.entrySet()) {
             WorkerKey key = worker.getKey();
-            ProcessWorkers.Found found =
-                    worker.getValue()
-                            ? processes.adopt(key)
-                            : new ProcessWorkers.Found.Ended(
-                                    new WorkerExit(
-                                            137,
-                                            Cause.NODE,
-                                            "it ran inside the agent and died with it"));
-            switch (found) {
+            switch (find(key, worker.getValue(), directory.isNew())) {
                 case ProcessWorkers.Found.Alive(Predecessor.Found one) -> {
                     alive.put(key, one);
                     hear.accept(key, journal.readTo(key));
@@ -114,6 +115,50 @@ record Inheritance(
                 leaseLeftMillis,
                 journal.limits(),
                 witnesses);
+    }
+
+    /// The controller starts the jobs of an earlier identity again, so their processes are killed
+    /// as unknown before the node registers.
+    private ProcessWorkers.Found find(WorkerKey key, boolean process, boolean newIdentity)
+            throws IOException {
+        if (process && !newIdentity) {
+            return processes.adopt(key);
+        }
+        String why =
+                process
+                        ? "its node got a new identity, because the file incarnation was missing"
+                        : "it ran inside the agent and died with it";
+        return new ProcessWorkers.Found.Ended(new WorkerExit(137, Cause.NODE, why));
+    }
+
+    /// Gives a journal that is damaged, old or missing the workers of this boot back, from their
+    /// folders. The controller would start their jobs again otherwise.
+    private void recoverStarts() throws IOException {
+        Set<WorkerKey> known = new HashSet<>(journal.started().keySet());
+        known.addAll(journal.ends().keySet());
+        String bootId = ProcessStat.bootId();
+        try (var folders = Files.newDirectoryStream(directories.workers())) {
+            for (Path folder : folders) {
+                Matcher name = WORKER.matcher(String.valueOf(folder.getFileName()));
+                if (!name.matches() || WarmSpares.isName(name.group())) {
+                    continue;
+                }
+                var key =
+                        new WorkerKey(
+                                Long.parseLong(name.group(1)),
+                                Long.parseLong(name.group(2)),
+                                Integer.parseInt(name.group(3)));
+                var directory = new WorkerDirectory(folder);
+                if (!known.contains(key)
+                        && !Files.isSymbolicLink(folder)
+                        && !(journal.dropsEnds() && processes.exitTime(key).agoMillis() > 0)
+                        && directory.spec().filter(one -> one.bootId().equals(bootId)).isPresent()
+                        && directory.shim().isPresent()) {
+                    LOG.warn("the agent's journal lacks {}; its folder is used instead", key);
+                    journal.start(key, true);
+                }
+            }
+        }
     }
 
     private List<CheckpointReport> lastWords(WorkerKey key) {

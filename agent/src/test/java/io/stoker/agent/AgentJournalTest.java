@@ -95,6 +95,24 @@ class AgentJournalTest {
     }
 
     @Test
+    void noFlippedBitChangesAFact() throws IOException {
+        var failed = new WorkerExit(1, Cause.USER_ERROR, "exit code 1");
+        try (AgentJournal journal = open()) {
+            journal.exit(FIRST, failed, 12);
+        }
+        Path file = directory.resolve("journal");
+        byte[] intact = Files.readAllBytes(file);
+        for (int at = 0; at < intact.length; at++) {
+            byte[] flipped = intact.clone();
+            flipped[at] ^= 1;
+            Files.write(file, flipped);
+            try (AgentJournal again = open()) {
+                assertThat(again.ends()).isIn(Map.of(), Map.of(FIRST, failed));
+            }
+        }
+    }
+
+    @Test
     void saysWhereItIsBroken() throws IOException {
         Files.writeString(directory.resolve("journal"), "next 1\nstart 7 x 0 process\nnext 2\n");
 

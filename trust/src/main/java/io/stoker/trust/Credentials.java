@@ -216,6 +216,17 @@ public final class Credentials {
         return KeyRequest.sign(new KeyPair(next, newest().identity().key()), holder().name());
     }
 
+    /// A key with a flipped bit is still a key, and would only fail every handshake.
+    ///
+    /// @throws IOException unless the key belongs to the certificate
+    public void requireMatchingKey() throws IOException {
+        PublicKey key = certificate().getPublicKey();
+        if (Holder.of(certificate()).isEmpty()
+                || !KeyRequest.endorsed(key, key, holder().name(), endorse(key))) {
+            throw new IOException(own.resolve(KEY) + ": the key and its certificate do not match");
+        }
+    }
+
     /// {@return who this process is}
     public Holder holder() {
         return Holder.of(certificate())

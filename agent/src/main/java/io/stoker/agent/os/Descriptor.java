@@ -51,6 +51,11 @@ public record Descriptor(int number) implements AutoCloseable {
         return open(file, PATH_ONLY);
     }
 
+    /// Opens a file or folder to read, without waiting if a named pipe has taken its place.
+    static Descriptor readOnly(Path file) throws IOException {
+        return open(file, NON_BLOCKING | NO_TERMINAL);
+    }
+
     /// Opens a named pipe so that neither this nor [#write] waits for its other end.
     public static Descriptor nonBlocking(Path pipe) throws IOException {
         return open(pipe, READ_WRITE | NON_BLOCKING | NO_TERMINAL);

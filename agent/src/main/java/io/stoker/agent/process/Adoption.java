@@ -7,6 +7,7 @@ import io.stoker.agent.os.BlockingCall;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.PartialInput;
+import io.stoker.agent.workdir.ResultSync;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
@@ -49,6 +50,11 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         Supplier<WorkerExit> end =
                 () -> Ends.of(directory, spec.get(), cell, Optional.empty(), _ -> {});
         if (!spec.get().bootId().equals(bootId)) {
+            // The journal would have its end if its results had been synced.
+            if (directory.exitCode().equals(Optional.of(0))) {
+                return new Fate.Ended(
+                        ResultSync.failure("the machine was restarted before they were synced"));
+            }
             return directory.exitCode().isPresent()
                     ? new Fate.Ended(end.get())
                     : lost("the machine was restarted while it ran");

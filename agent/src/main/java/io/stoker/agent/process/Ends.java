@@ -5,9 +5,11 @@ import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
+import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.PartialInput;
+import io.stoker.agent.workdir.ResultSync;
 import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -87,6 +89,13 @@ final class Ends {
         if (new PartialInput(directory).cutOff()) {
             return new WorkerExit(KILLED, Cause.USER_ERROR, PartialInput.CUT_OFF);
         }
+        if (new ExitTime(directory).contradicts(programCode)) {
+            return new WorkerExit(
+                    KILLED,
+                    Cause.NODE,
+                    "its exit code is not known: the file exit or ended in %s is damaged"
+                            .formatted(directory.path()));
+        }
         Optional<Integer> code = programCode;
         boolean batch = Files.isDirectory(directory.asks());
         // A batch script's code is its own, as under Slurm.
@@ -114,6 +123,9 @@ final class Ends {
 
     private static WorkerExit succeeded(WorkerDirectory directory, Consumer<Path> slow) {
         WorkerExit kept = OutputPromise.check(directory, slow);
+        if (kept.code() == 0) {
+            kept = new ResultSync(directory).await(slow);
+        }
         if (kept.code() != 0) {
             directory.explain(kept.message());
         }

@@ -32,6 +32,7 @@ import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.GangFile;
 import io.stoker.agent.workdir.NoticeFile;
 import io.stoker.agent.workdir.OutputPromise;
+import io.stoker.agent.workdir.ResultSync;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.Order;
@@ -446,7 +447,9 @@ public final class ProcessWorkers implements AutoCloseable {
                                                                 key,
                                                                 "its output folder",
                                                                 folder.toString(),
-                                                                OutputPromise.TIMEOUT_MILLIS))));
+                                                                OutputPromise.TIMEOUT_MILLIS
+                                                                        + ResultSync
+                                                                                .TIMEOUT_MILLIS))));
         sweep(key, worker, exit, stops.forget(worker), 1);
     }
 

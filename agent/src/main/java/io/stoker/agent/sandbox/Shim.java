@@ -45,7 +45,7 @@ public final class Shim {
               printf '%s\\n' "$code" > "$_dir/code" && while :; do kill -STOP $$; done
             fi
             { read -r _boot < /proc/sys/kernel/random/boot_id && read -r _up _ < /proc/uptime &&
-              echo "$_boot $_up" > "$_dir/ended"; } 2>/dev/null
+              echo "$_boot $_up $code" > "$_dir/ended"; } 2>/dev/null
             printf '%s\\n' "$code" > "$_dir/exit" || command -p ln -s "$code" "$_dir/exit-link"
             kill -KILL 0
             """;

@@ -78,7 +78,7 @@ public final class Launcher {
                 new UserSteps.PrivateTemporary(node.enclosure()),
                 new ProgramSteps.Executable(node.directories()),
                 new ProgramSteps.Ranks(),
-                new ProgramSteps.Output(node.environment().nodeName()),
+                new ProgramSteps.Output(node.environment().nodeName(), node.directories()),
                 new ProgramSteps.Umask(),
                 new ContainerSteps.Folders(node),
                 new ResourceSteps.ControlGroups(node));

@@ -15,8 +15,10 @@ import io.stoker.agent.sandbox.Secrets;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.EndedFolders;
 import io.stoker.agent.workdir.MemoryKillNote;
 import io.stoker.agent.workdir.PythonPackage;
+import io.stoker.agent.workdir.ResultSync;
 import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.ExitCodes;
@@ -25,6 +27,7 @@ import io.stoker.model.Order;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -177,7 +180,7 @@ final class ProgramSteps {
         }
     }
 
-    record Output(String node) implements LaunchStep {
+    record Output(String node, Directories directories) implements LaunchStep {
         @Override
         public String name() {
             return "its output file";
@@ -193,6 +196,14 @@ final class ProgramSteps {
                     OutputFile.files(launch.order, node).stream()
                             .map(launch.work::resolve)
                             .toList();
+            List<Path> results = new ArrayList<>(files);
+            results.add(launch.checkpoints);
+            results.add(directories.outputs(launch.order.jobId(), launch.job()));
+            new ResultSync(launch.directory)
+                    .note(
+                            results,
+                            EndedFolders.keepNotes(
+                                    directories, launch.order.jobId(), launch.job()));
             if (files.isEmpty() || launch.image.isPresent()) {
                 return;
             }

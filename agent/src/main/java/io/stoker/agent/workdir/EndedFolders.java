@@ -3,6 +3,7 @@ package io.stoker.agent.workdir;
 import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /// Deletes the folders in which jobs left outputs and checkpoints: of each job some time after its
 /// end, and some earlier when all of them take more of the disk than they may. What a job asked to
@@ -52,6 +54,14 @@ public record EndedFolders(Directories directories, OutputSpace space) {
                     directories.checkpoints().resolve(KEEP + jobId),
                     Long.toString(job.results().keepMillis()));
         }
+    }
+
+    /// {@return the notes that hold a job's `keepOutputs`}
+    public static List<Path> keepNotes(Directories directories, long jobId, JobSpec job) {
+        return Stream.concat(Stream.of(jobId), job.task().map(ArrayTask::arrayId).stream())
+                .filter(_ -> job.results().keepMillis() > 0)
+                .map(id -> directories.checkpoints().resolve(KEEP + id))
+                .toList();
     }
 
     /// Each task renews its array's notes, and ext4 flushes a file that is written anew.

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /// A worker's file `ended`: the boot id and the machine's uptime in seconds at its exit. The shim
-/// and the lease guard write it too, so it is there when no agent saw the exit.
+/// and the lease guard write it too, so it is there when no agent saw the exit. The shim adds a
+/// second copy of the exit code.
 public record ExitTime(WorkerDirectory directory) {
     private static final String BOOT_ID = ProcessStat.bootId();
     private static final int MAX_BYTES = 200;
@@ -43,6 +45,18 @@ public record ExitTime(WorkerDirectory directory) {
                     : ageMillis(file());
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException unknown) {
             return 0;
+        }
+    }
+
+    /// {@return whether the shim's copy of the exit code differs from this one}
+    public boolean contradicts(Optional<Integer> code) {
+        try {
+            String text = SmallFile.regularText(file(), MAX_BYTES);
+            return code.isPresent()
+                    && text.matches("\\S+ \\S+ \\d{1,3}\n")
+                    && !text.endsWith(" " + code.get() + "\n");
+        } catch (IOException noCopy) {
+            return false;
         }
     }
 

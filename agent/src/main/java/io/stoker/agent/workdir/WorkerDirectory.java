@@ -44,6 +44,7 @@ import java.util.function.Function;
 /// | `cpu` | shim | processor time it used, as `times` prints it |
 /// | `disk` | agent | how much disk it may fill, or that it filled more, as [DiskNote] says |
 /// | `promised` | agent | what it must leave in its job's output directory: see [OutputPromise] |
+/// | `results`, `sync-failed` | agent | what is synced at its success: see [ResultSync] |
 /// | `replica` | agent | port and probes of a service's replica: see `agent.probe` |
 /// | `stopped` | agent, before it signals | the cause of the stop |
 /// | `notice` | agent | what is asked of it: a checkpoint, or its end |

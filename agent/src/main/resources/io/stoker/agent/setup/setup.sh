@@ -197,6 +197,7 @@ if [ "$_entry" = "$_own" ]; then
     _require "running for this $_for, in $STOKER_SETUP_DIR"
 elif [ ! -e "$_own/ready" ]; then
     mkdir -p "$_own" || exit 126
+    if [ -e "$_entry/done" ] && [ ! -d "$STOKER_SETUP_DIR" ]; then rm -f "$_entry/done"; fi
     if [ -e "$_entry/done" ] && [ ! -e "$_entry/only-for" ] && _is_empty; then
         if [ -e "$_entry/superseded" ] || _lost_a_file; then rm -f "$_entry/done"; fi
     fi

@@ -3,6 +3,7 @@ package io.stoker.agent.setup;
 import static io.stoker.agent.TestWaits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -107,6 +108,19 @@ class SetupCacheTest {
         builder.environment().putAll(worker.variables());
         started.add(builder.start());
         return started.getLast();
+    }
+
+    @Test
+    void runsAgainWhenItsFolderWasDeleted() throws Exception {
+        String setup = "touch \"$STOKER_SETUP_DIR/tool\"";
+        Worker first = worker(setup);
+        assertThat(start(first).waitFor()).isZero();
+        Trees.delete(first.entry().resolve("files"));
+        Worker second = worker(setup);
+
+        assertThat(start(second).waitFor()).isZero();
+
+        assertThat(second.log()).endsWith("has tool\n");
     }
 
     @Test

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.account.UserFiles;
+import io.stoker.agent.os.Trees;
 import io.stoker.agent.store.chunk.ChunkSizes;
 import io.stoker.agent.store.disk.ChangedMeanwhileException;
 import io.stoker.agent.store.disk.Opening;
 import io.stoker.agent.store.disk.OwnedFiles;
 import io.stoker.protocol.proto.CheckpointManifest;
 import io.stoker.protocol.proto.FileStamp;
+import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -262,6 +264,34 @@ class CheckpointStoreTest {
         assertThat(second.newBytes()).isBetween(1L, (long) ChunkSizes.DEFAULT.most());
         assertThat(store.restore(List.of(second.kept().id()), elsewhere)).hasBinaryContent(bytes);
         assertThat(store.restore(List.of(first.id()), elsewhere)).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void noDamagedFileGivesAWrongCheckpoint() throws IOException {
+        Path store = directory.resolve("store");
+        save(store(), 1, noise(100_000));
+        Path older = FileDamage.copy(store, directory.resolve("older"));
+        byte[] bytes = noise(100_000);
+        Kept kept = save(store(), 2, bytes).kept();
+        Path intact = FileDamage.copy(store, directory.resolve("intact"));
+        List<Path> names;
+        try (Stream<Path> files = Files.walk(intact)) {
+            names = files.filter(Files::isRegularFile).map(intact::relativize).sorted().toList();
+        }
+        for (Path name : names) {
+            for (FileDamage damage : FileDamage.values()) {
+                Trees.delete(store);
+                FileDamage.copy(intact, store);
+                damage.apply(store.resolve(name), older.resolve(name), random);
+                CheckpointStore opened = store();
+                Path target = Files.createTempDirectory(directory, "target");
+                try {
+                    assertThat(opened.restore(List.of(kept.id()), target)).hasBinaryContent(bytes);
+                } catch (MissingChunkException refused) {
+                    assertThat(target.resolve("step-2")).doesNotExist();
+                }
+            }
+        }
     }
 
     @Test

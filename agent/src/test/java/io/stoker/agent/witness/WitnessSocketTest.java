@@ -8,10 +8,12 @@ import io.stoker.agent.core.WitnessState;
 import io.stoker.model.NodeLease;
 import io.stoker.model.Order;
 import io.stoker.protocol.WitnessContact;
+import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -64,5 +66,15 @@ class WitnessSocketTest {
         assertThat(new WitnessStore(file, "boot").load(10)).isEqualTo(state);
         assertThat(new WitnessStore(file, "next boot").load(10).grants())
                 .containsExactly(new WitnessState.Grant(3, 9, 10 + NodeLease.PLANNED_STOP_MILLIS));
+
+        for (int seed = 0; seed < 60; seed++) {
+            new WitnessStore(file, "boot").save(state);
+            FileDamage.values()[seed % 3].apply(file, file, new Random(seed));
+            try {
+                assertThat(new WitnessStore(file, "boot").load(10)).isEqualTo(state);
+            } catch (IOException refused) {
+                assertThat(refused).hasMessageContaining(file + " is damaged; delete it");
+            }
+        }
     }
 }

@@ -15,6 +15,7 @@ import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
 import io.stoker.trust.JoinToken;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -64,9 +65,21 @@ final class NodeKeys implements AutoCloseable {
     /// {@return what an agent has since it joined; empty when it never did}
     static Optional<NodeKeys> in(Path data) throws IOException {
         Path directory = directory(data);
-        return Credentials.areIn(directory)
-                ? Optional.of(new NodeKeys(directory))
-                : Optional.empty();
+        if (!Credentials.areIn(directory)) {
+            return Optional.empty();
+        }
+        try {
+            var keys = new NodeKeys(directory);
+            keys.credentials.requireMatchingKey();
+            return Optional.of(keys);
+        } catch (AccessDeniedException notItsOwner) {
+            throw notItsOwner;
+        } catch (IOException | IllegalArgumentException damaged) {
+            throw new IOException(
+                    "a file in %s is damaged or missing (%s); move that folder away, and join again with the line from `stoker certs join --name NODE`"
+                            .formatted(directory, DataDirectory.message(damaged)),
+                    damaged);
+        }
     }
 
     private static Path directory(Path data) {
