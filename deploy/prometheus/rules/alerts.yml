@@ -67,7 +67,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The history database of {{ $labels.instance }} takes no writes"
+          summary: "The history database of {{ $labels.instance }} is down"
           runbook: docs/operate/alerts.md#stokerhistorydown
       - alert: StokerHistoryBacklogHigh
         expr: stoker_history_backlog_entries > 100000
@@ -76,6 +76,20 @@ groups:
         annotations:
           summary: "The history of {{ $labels.instance }} is about to get a gap"
           runbook: docs/operate/alerts.md#stokerhistorybackloghigh
+      # Any controller may serve a backup. The range remembers one that is away or was replaced.
+      - alert: StokerBackupFailed
+        expr: max(max_over_time(stoker_backup_timestamp_seconds{outcome!="complete"}[7d])) > max(max_over_time(stoker_backup_timestamp_seconds{outcome="complete"}[7d]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup failed, or lacks a part"
+          runbook: docs/operate/alerts.md#stokerbackupfailed
+      - alert: StokerBackupOverdue
+        expr: time() - (max(max_over_time(stoker_backup_timestamp_seconds{outcome="complete"}[7d])) > 0) > 2 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The last complete backup is more than two days old"
+          runbook: docs/operate/alerts.md#stokerbackupoverdue
       - alert: StokerAuthFailures
         expr: sum(rate(stoker_auth_failures_total[5m])) > 1
         for: 10m

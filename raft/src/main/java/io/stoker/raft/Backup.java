@@ -11,9 +11,11 @@ import io.stoker.raft.storage.Seat;
 import io.stoker.raft.storage.SnapshotFiles;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -23,6 +25,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +45,9 @@ import org.apache.ratis.server.storage.StorageImplUtils;
 /// ```
 /// "stoker backup 2\n" | snapshot | files | history, if any | SHA-256 of all before
 /// ```
+///
+/// A history that fails halfway is followed by `cause | its length:int`, and the SHA-256 is
+/// inverted, so that no release takes that part for a whole history.
 ///
 /// Version 1 has no [files][BackupFiles].
 public final class Backup {
@@ -71,7 +77,17 @@ public final class Backup {
     }
 
     /// @param files the size of each file, by its path within a data directory
-    public record Contents(SortedMap<String, Long> files, long historyBytes) {}
+    /// @param lacks a line for each part that could not be saved, with the cause
+    public record Contents(SortedMap<String, Long> files, long historyBytes, List<String> lacks) {}
+
+    /// The history cannot be read to its end. The message says why.
+    public static final class HistoryFailure extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public HistoryFailure(String cause) {
+            super(cause);
+        }
+    }
 
     /// Lists a backup that [#read] has accepted.
     ///
@@ -81,10 +97,13 @@ public final class Backup {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
             boolean hasFiles = Arrays.equals(in.readNBytes(MAGIC.length), MAGIC);
             SnapshotCodec.read(in);
+            List<String> lacks = new ArrayList<>();
             SortedMap<String, Long> files =
-                    hasFiles ? BackupFiles.read(in, target) : new TreeMap<>();
-            return new Contents(
-                    files, in.transferTo(OutputStream.nullOutputStream()) - DIGEST_BYTES);
+                    hasFiles ? BackupFiles.read(in, target, lacks::add) : new TreeMap<>();
+            long rest = in.transferTo(OutputStream.nullOutputStream()) - DIGEST_BYTES;
+            Optional<String> failure = verify(file);
+            failure.ifPresent(lacks::add);
+            return new Contents(files, failure.isPresent() ? 0 : rest, lacks);
         } catch (MalformedException unreadable) {
             throw new JournalException(
                     "%s cannot be read: %s".formatted(file, unreadable.getMessage()), unreadable);
@@ -111,17 +130,77 @@ public final class Backup {
     }
 
     /// Writes a backup with the history of its cluster.
-    public static void write(
+    ///
+    /// @return what it lacks, if the history failed halfway
+    public static Optional<String> write(
             StateImage image, BackupFiles files, HistorySource history, OutputStream out)
             throws IOException {
         DigestOutputStream digested = new DigestOutputStream(out, Sha256.newDigest());
         digested.write(MAGIC);
         SnapshotCodec.write(image, digested);
         files.write(digested);
-        history.write(digested);
+        Optional<String> failure = Optional.empty();
+        try {
+            history.write(digested);
+        } catch (HistoryFailure failed) {
+            failure = Optional.of("the history: %.2000s".formatted(failed.getMessage()));
+            byte[] cause = failure.get().getBytes(StandardCharsets.UTF_8);
+            digested.write(cause);
+            new DataOutputStream(digested).writeInt(cause.length);
+        }
         digested.on(false);
-        digested.write(digested.getMessageDigest().digest());
+        byte[] digest = digested.getMessageDigest().digest();
+        digested.write(failure.isPresent() ? inverted(digest) : digest);
         digested.flush();
+        return failure;
+    }
+
+    private static byte[] inverted(byte[] digest) {
+        byte[] inverted = new byte[digest.length];
+        for (int i = 0; i < digest.length; i++) {
+            inverted[i] = (byte) ~digest[i];
+        }
+        return inverted;
+    }
+
+    /// Compares the checksum.
+    ///
+    /// @return why the history ends early, if it does
+    private static Optional<String> verify(Path file) throws IOException, JournalException {
+        long body = Files.size(file) - DIGEST_BYTES;
+        MessageDigest digest = Sha256.newDigest();
+        try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+            byte[] magic = in.readNBytes(MAGIC.length);
+            if (body < MAGIC.length
+                    || !Arrays.equals(magic, MAGIC) && !Arrays.equals(magic, WITHOUT_FILES)) {
+                throw new JournalException(
+                        "%s: expected a backup of `stoker backup`, found something else"
+                                .formatted(file));
+            }
+            // Skipping would pass over the digest as well.
+            byte[] piece = new byte[1 << 16];
+            for (long left = body - MAGIC.length; left > 0; ) {
+                int count = in.readNBytes(piece, 0, (int) Math.min(left, piece.length));
+                left = count == 0 ? 0 : left - count;
+            }
+            byte[] found = digest.digest();
+            byte[] stored = in.readNBytes(DIGEST_BYTES);
+            if (Arrays.equals(stored, found)) {
+                return Optional.empty();
+            }
+            if (!Arrays.equals(stored, inverted(found))) {
+                throw new JournalException(
+                        "%s is damaged or was cut off: its checksum is not that of its content; take another backup"
+                                .formatted(file));
+            }
+        }
+        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+            in.seek(body - Integer.BYTES);
+            byte[] cause = new byte[Math.clamp(in.readInt(), 0, 1 << 16)];
+            in.seek(body - Integer.BYTES - cause.length);
+            in.readFully(cause);
+            return Optional.of(new String(cause, StandardCharsets.UTF_8));
+        }
     }
 
     /// {@return a backup as it is written into a file}
@@ -140,31 +219,7 @@ public final class Backup {
     /// @throws JournalException when it is no backup, or not a whole one
     public static StateImage read(Path file) throws JournalException {
         try {
-            long body = Files.size(file) - DIGEST_BYTES;
-            MessageDigest digest = Sha256.newDigest();
-            try (InputStream in = Files.newInputStream(file);
-                    DigestInputStream digested = new DigestInputStream(in, digest)) {
-                byte[] magic = digested.readNBytes(MAGIC.length);
-                if (body < MAGIC.length
-                        || !Arrays.equals(magic, MAGIC) && !Arrays.equals(magic, WITHOUT_FILES)) {
-                    throw new JournalException(
-                            "%s: expected a backup of `stoker backup`, found something else"
-                                    .formatted(file));
-                }
-                // Skipping would pass over the digest as well.
-                byte[] piece = new byte[1 << 16];
-                for (long left = body - MAGIC.length; left > 0; ) {
-                    int count = digested.readNBytes(piece, 0, (int) Math.min(left, piece.length));
-                    left = count == 0 ? 0 : left - count;
-                }
-                byte[] found = digest.digest();
-                digested.on(false);
-                if (!Arrays.equals(digested.readNBytes(DIGEST_BYTES), found)) {
-                    throw new JournalException(
-                            "%s is damaged or was cut off: its checksum is not that of its content; take another backup"
-                                    .formatted(file));
-                }
-            }
+            verify(file);
             try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
                 in.skipNBytes(MAGIC.length);
                 return SnapshotCodec.read(in);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Files of a data directory within a backup: `( path:UTF size:long bytes )* ""`.
@@ -27,6 +28,11 @@ import java.util.regex.Pattern;
 public record BackupFiles(Path data, List<Path> files, Map<String, String> texts) {
 
     public static final BackupFiles NONE = new BackupFiles(Path.of(""), List.of());
+
+    /// The text that says what a backup lacks, and why, with a line for each part.
+    public static final String LACKS = "backup-lacks";
+
+    private static final int MAX_LACKS_BYTES = 1 << 16;
 
     /// A path stays within the data directory.
     private static final Pattern PATH =
@@ -68,8 +74,8 @@ public record BackupFiles(Path data, List<Path> files, Map<String, String> texts
 
     /// {@return the sizes by path} With a target, it also writes the files there, closed to other
     /// accounts.
-    static SortedMap<String, Long> read(InputStream source, Optional<Path> target)
-            throws IOException {
+    static SortedMap<String, Long> read(
+            InputStream source, Optional<Path> target, Consumer<String> lacks) throws IOException {
         var in = new DataInputStream(source);
         var sizes = new TreeMap<String, Long>();
         for (String path = in.readUTF(); !path.isEmpty(); path = in.readUTF()) {
@@ -78,6 +84,12 @@ public record BackupFiles(Path data, List<Path> files, Map<String, String> texts
                 throw new IOException(
                         "backup: expected a file of a data directory, found %.200s of %d bytes; take another backup"
                                 .formatted(path, size));
+            }
+            if (path.equals(LACKS) && size <= MAX_LACKS_BYTES) {
+                new String(in.readNBytes((int) size), StandardCharsets.UTF_8)
+                        .lines()
+                        .forEach(lacks);
+                continue;
             }
             sizes.put(path, size);
             if (target.isEmpty()) {

@@ -53,6 +53,8 @@ class BackupFilesTest {
 
     private Map<String, Long> read(ByteArrayOutputStream bytes) throws IOException {
         return BackupFiles.read(
-                new ByteArrayInputStream(bytes.toByteArray()), Optional.of(folder.resolve("new")));
+                new ByteArrayInputStream(bytes.toByteArray()),
+                Optional.of(folder.resolve("new")),
+                _ -> {});
     }
 }

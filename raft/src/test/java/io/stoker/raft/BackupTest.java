@@ -61,7 +61,7 @@ class BackupTest {
             submit(journal, 22);
         }
         assertThat(after.state().image().jobs()).hasSize(22);
-        assertThat(after.state().image().jobs().getLast().id()).isEqualTo(1_022);
+        assertThat(after.state().image().jobs().getLast().id()).isEqualTo(1_000_022);
         Replica again = new Replica();
         open("new", again).close();
         assertThat(again.state().digest()).isEqualTo(after.state().digest());

@@ -1,7 +1,6 @@
 package io.stoker.trust;
 
 import io.stoker.model.edge.Sha256;
-import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.channels.FileChannel;
@@ -70,14 +69,55 @@ public final class Authority {
         return Files.isRegularFile(directory.resolve(KEY));
     }
 
-    /// {@return the authority in a directory, made when there is none}
+    /// {@return whether a directory has an authority, or what is left of one that was used}
+    public static boolean existed(Path directory) {
+        return isIn(directory)
+                || Files.exists(directory.resolve(MEMBERS))
+                || Files.exists(RevocationsCopy.of(directory));
+    }
+
+    /// {@return the authority in a directory, made when there never was one}
     public static Authority open(Path directory, InstantSource clock) throws IOException {
-        if (!isIn(directory)) {
+        if (!existed(directory)) {
             make(directory, clock);
         }
         Authority authority = new Authority(directory, clock);
-        authority.keyOf(authority.certificate());
+        try {
+            authority.keyOf(authority.certificate());
+        } catch (IOException damaged) {
+            throw AuthorityCheck.refusal(directory, damaged);
+        }
         return authority;
+    }
+
+    /// Finds damage that would show only when a machine connects.
+    public void check() throws IOException {
+        try {
+            Trust trust = trust();
+            AuthorityCheck.run(directory, trust);
+            if (trust.rotating()) {
+                keyOf(trust.authorities().getLast());
+            }
+        } catch (IOException damaged) {
+            throw AuthorityCheck.refusal(directory, damaged);
+        }
+    }
+
+    /// Undoes what an older copy of a file has brought back, and keeps a copy of the revocations
+    /// from now on.
+    public void repair() throws IOException {
+        check();
+        change(trust ->
+                RevocationsCopy.repair(
+                        directory,
+                        trust,
+                        trust.revocations().signed(keyOf(trust.authorities().getFirst()))));
+        List<X509Certificate> trusted = trust().authorities();
+        if (trusted.size() > 1
+                && Rollover.read(directory, Rollover.RETIRED)
+                        .containsAll(trusted.subList(1, trusted.size()))) {
+            retire();
+        }
     }
 
     /// Keys of retired authorities stay, because they decrypt older secrets.
@@ -93,7 +133,7 @@ public final class Authority {
             }
         }
         throw new IOException(
-                "%s: expected the key of %s, found another; copy both from a controller or a backup"
+                "%s: expected the key of %s, found another"
                         .formatted(directory.resolve(KEY), CERTIFICATE));
     }
 
@@ -225,16 +265,22 @@ public final class Authority {
     static Trust trustIn(Path directory) throws IOException {
         // In this order, because a rotation stores the new signer before what it has signed.
         Path revoked = directory.resolve(REVOKED);
-        String signed = SmallFile.text(revoked, Revocations.MOST_CHARACTERS);
+        String signed = KeyFiles.read(revoked, Revocations.MOST_CHARACTERS);
         List<X509Certificate> authorities = Certificates.read(directory.resolve(CERTIFICATE));
         try {
-            return new Trust(
-                    authorities,
-                    Revocations.read(signed, authorities),
-                    signed,
-                    Rollover.read(directory, Rollover.LINKS));
+            return RevocationsCopy.addTo(
+                    directory,
+                    new Trust(
+                            authorities,
+                            Revocations.read(signed, authorities),
+                            signed,
+                            Rollover.read(directory, Rollover.LINKS)));
         } catch (UntrustedException damaged) {
-            throw new IOException(revoked + ": " + damaged.getMessage(), damaged);
+            throw new IOException(
+                    "%s does not fit %s: %s"
+                            .formatted(
+                                    revoked, directory.resolve(CERTIFICATE), damaged.getMessage()),
+                    damaged);
         }
     }
 
@@ -326,7 +372,7 @@ public final class Authority {
         long generation = Revocations.generation(old);
         Path newest = member(holder);
         if (Files.exists(newest)
-                && Revocations.generation(Certificates.read(newest).getFirst()) > generation) {
+                && Revocations.generation(readMember(newest).getFirst()) > generation) {
             throw new UntrustedException(
                     Refusal.EXPIRED, holder + " has had a newer certificate since");
         }
@@ -367,7 +413,7 @@ public final class Authority {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        X509Certificate newest = Certificates.read(file).getFirst();
+        X509Certificate newest = readMember(file).getFirst();
         try {
             trust().check(newest, clock.instant());
             return Optional.of(newest);
@@ -383,11 +429,22 @@ public final class Authority {
         if (Files.isDirectory(members)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(members, "*.pem")) {
                 for (Path file : files) {
-                    all.addAll(Certificates.read(file));
+                    all.addAll(readMember(file));
                 }
             }
         }
         return all;
+    }
+
+    private static List<X509Certificate> readMember(Path file) throws IOException {
+        try {
+            return Certificates.read(file);
+        } catch (IOException damaged) {
+            throw new IOException(
+                    damaged.getMessage()
+                            + "; delete that file, which the member's next renewal writes again",
+                    damaged);
+        }
     }
 
     /// A name may hold what no file name can, and be longer.
@@ -441,6 +498,7 @@ public final class Authority {
                                         PosixFilePermissions.fromString("rw-------")));
                 FileLock _ = lock(file)) {
             change.make(trust());
+            RevocationsCopy.update(directory);
         } catch (GeneralSecurityException unusable) {
             throw new IOException("the authority cannot sign: " + unusable, unusable);
         }

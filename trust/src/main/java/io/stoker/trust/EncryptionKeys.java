@@ -1,6 +1,6 @@
 package io.stoker.trust;
 
-import io.stoker.model.edge.SmallFile;
+import io.stoker.model.edge.Sha256;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +33,10 @@ public final class EncryptionKeys {
 
     private final Path directory;
     private final Path file;
+
+    /// Any 64 digits are a key, so only this shows that the file has changed or is gone.
+    private final Path checksum;
+
     private final SecureRandom random = new SecureRandom();
     private volatile List<SecretKeySpec> cached = List.of();
 
@@ -40,6 +44,7 @@ public final class EncryptionKeys {
     public EncryptionKeys(Path data) {
         directory = data.resolve("ca");
         file = directory.resolve("secrets.key");
+        checksum = data.resolve("ca.secrets-checksum");
     }
 
     /// Creates the key file unless it exists, for a cluster whose controllers share no authority.
@@ -49,22 +54,45 @@ public final class EncryptionKeys {
         }
     }
 
+    /// Refuses a key file that has changed or is gone.
+    public void check() throws IOException {
+        fileText();
+    }
+
+    /// Checks the key file, and notes the checksum of one that an operator or a restore has
+    /// written.
+    public void adopt() throws IOException {
+        Optional<String> text = fileText();
+        if (text.isPresent() && !Files.exists(checksum)) {
+            KeyFiles.write(checksum, checksumOf(text.get()));
+        }
+    }
+
+    private static String checksumOf(String key) {
+        return Sha256.hex(key.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
+    }
+
     /// {@return the key file's text, for a controller that joins}
     public Optional<String> fileText() throws IOException {
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        String text = SmallFile.text(file, 1 << 10).strip();
-        if (!text.matches("\\p{XDigit}{64}")) {
+        boolean exists = Files.exists(file);
+        String text = exists ? KeyFiles.read(file).strip() : "";
+        if (exists && !text.matches("\\p{XDigit}{64}")) {
             throw new IOException(
                     file
-                            + ": expected 64 hexadecimal digits; copy it from another controller, or delete it and set all secrets again");
+                            + ": expected 64 hexadecimal digits; copy it from another controller, or delete it with ca.secrets-checksum and set all secrets again");
         }
-        return Optional.of(text.toLowerCase(Locale.ROOT));
+        if (Files.exists(checksum) && !KeyFiles.read(checksum).equals(checksumOf(text))) {
+            throw new IOException(
+                    "%s is missing, or is not the key that %s was made of. Copy it from another controller, or from a backup that was made with --authority. If it is the right key, delete the checksum. For a new key, delete both, and set all secrets again"
+                            .formatted(file, checksum));
+        }
+        return exists ? Optional.of(text.toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
     public void store(String fileText) throws IOException {
+        Files.deleteIfExists(checksum);
         KeyFiles.write(file, fileText + "\n");
+        KeyFiles.write(checksum, checksumOf(fileText));
     }
 
     /// {@return the encrypted value; empty when this controller has no key}
@@ -140,7 +168,7 @@ public final class EncryptionKeys {
     private List<SecretKeySpec> load() throws IOException {
         List<SecretKeySpec> keys = new ArrayList<>();
         fileText().ifPresent(text -> keys.add(derive(HexFormat.of().parseHex(text))));
-        if (Authority.isIn(directory)) {
+        if (Authority.existed(directory)) {
             Authority.open(directory, InstantSource.system())
                     .keyMaterial()
                     .forEach(material -> keys.add(derive(material)));

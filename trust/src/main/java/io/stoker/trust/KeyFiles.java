@@ -4,6 +4,7 @@ import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.FileModes;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -15,7 +16,12 @@ final class KeyFiles {
     private KeyFiles() {}
 
     static String read(Path file) throws IOException {
-        return SmallFile.text(file, MAX_BYTES);
+        return read(file, MAX_BYTES);
+    }
+
+    /// Bytes that are no UTF-8 are replaced, so that the parser names the damaged file.
+    static String read(Path file, int maxBytes) throws IOException {
+        return new String(SmallFile.bytes(file, maxBytes), StandardCharsets.UTF_8);
     }
 
     static void write(Path file, String text) throws IOException {

@@ -16,6 +16,7 @@ import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -42,9 +43,17 @@ final class AdminToken {
         return data.resolve("token");
     }
 
+    private static Optional<String> stored(Path data) throws IOException {
+        try {
+            return SecretFile.read(file(data));
+        } catch (CharacterCodingException damaged) {
+            return Optional.empty();
+        }
+    }
+
     /// Keeps the token by which this controller was let into its cluster, unless there is one.
     static void bring(Path data, Optional<String> token) throws IOException {
-        if (token.isPresent() && SecretFile.read(file(data)).isEmpty()) {
+        if (token.isPresent() && stored(data).isEmpty()) {
             SecretFile.write(file(data), token.get());
         }
     }
@@ -112,13 +121,15 @@ final class AdminToken {
         if (shell.views().isDisabled(user) && lockedOut(shell)) {
             ask(shell, at -> new UserCommand.SetUserDisabled(at, user, false, "controller start"));
         }
-        if (!lockedOut(shell)
-                && SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
+        if (!lockedOut(shell) && stored(data).filter(text -> known(text, shell)).isPresent()) {
             return;
         }
 
         Optional<String> made = create(shell, user, AccessRole.ADMIN, TokenScope.API, "of " + data);
         if (made.isPresent()) {
+            if (Files.exists(file(data))) {
+                LOG.warn("{} was damaged or no longer valid, and has a new token", file(data));
+            }
             SecretFile.write(file(data), made.get());
         }
     }
@@ -153,7 +164,7 @@ final class AdminToken {
             ask(shell, at -> new UserCommand.SetUserDisabled(at, user, false, "token recovery"));
         }
         String stored =
-                SecretFile.read(file(data))
+                stored(data)
                         .filter(text -> known(text, shell))
                         .map(text -> TokenText.parse(text).id())
                         .orElse("");

@@ -71,6 +71,7 @@ public final class ClusterProcess implements AutoCloseable {
         Address agents = Ports.chosen(settings.address(Setting.AGENTS));
         PortGuard guard =
                 parts.keep(PortGuard.open(settings, plan.data(), LocalNode.name(settings)));
+        new EncryptionKeys(plan.data()).adopt();
         FirstPolicy.markIfNew(plan);
         Ports.requireUsable(settings);
         ControllerProcess controller =

@@ -47,6 +47,7 @@ public final class ClusterChecks {
             clock(connection.transport(), connection.server()).ifPresent(checks::add);
             checks.add(controllers(client));
             checks.add(nodes(client));
+            history(client).ifPresent(checks::add);
             newDefaults(client).ifPresent(checks::add);
             gateway(client).ifPresent(checks::add);
             SharingCheck.of(() -> client).ifPresent(checks::add);
@@ -147,6 +148,24 @@ public final class ClusterChecks {
         return down.isEmpty()
                 ? Check.ok("nodes", "none of %d is down".formatted(all.size()))
                 : Check.note("nodes", "down: " + some(down), "run `sudo stoker doctor` there");
+    }
+
+    private static Optional<Check> history(StokerClient client) {
+        try {
+            client.usage(Query.NONE.with("since", "1h"));
+            return Optional.empty();
+        } catch (ClientException failed) {
+            return Optional.of(failed)
+                    .filter(one -> one.code().equals("history_unavailable"))
+                    .map(down ->
+                            Check.broken(
+                                    "history",
+                                    String.valueOf(down.getMessage())
+                                            .lines()
+                                            .findFirst()
+                                            .orElse(""),
+                                    "repair it; until then reports fail, and backups lack the history"));
+        }
     }
 
     /// An upgraded cluster keeps its policies.

@@ -124,6 +124,10 @@ public final class UploadStore {
     /// {@return whether the upload is here} If so, it counts as used now.
     public synchronized boolean touch(Key key) throws IOException {
         try {
+            if (!intact(list(key))) {
+                Files.deleteIfExists(list(key));
+                return false;
+            }
             Files.setLastModifiedTime(list(key), FileTime.fromMillis(System.currentTimeMillis()));
             return true;
         } catch (NoSuchFileException absent) {
@@ -131,20 +135,52 @@ public final class UploadStore {
         }
     }
 
-    /// {@return the files of an upload, its list last; none unless all are here}
+    /// {@return the files of an upload, its list last; none unless all are here and intact}
     public List<Path> filesOf(Key key) throws IOException {
         if (!Files.exists(list(key))) {
             return List.of();
         }
         var files = new ArrayList<>(chunks(list(key)));
         files.add(list(key));
-        return files.stream().allMatch(Files::exists) ? files : List.of();
+        try {
+            for (Path file : files) {
+                if (!intact(file)) {
+                    return List.of();
+                }
+            }
+            return files;
+        } catch (IOException missingOrUnreadable) {
+            return List.of();
+        }
+    }
+
+    /// A chunk and a list are both named by their hash.
+    private static boolean intact(Path file) throws IOException {
+        return String.valueOf(file.getFileName())
+                .startsWith(hash(SmallFile.bytes(file, Frames.MAX_BYTES)));
+    }
+
+    /// A list that has lost its end would give a part of the upload as the whole.
+    private List<Path> chunksOf(Key key) throws IOException {
+        if (!intact(list(key))) {
+            throw damaged(key, list(key));
+        }
+        return chunks(list(key));
+    }
+
+    /// A damaged upload is deleted, so that it is received again.
+    private IOException damaged(Key key, Path file) throws IOException {
+        Files.deleteIfExists(list(key));
+        Files.deleteIfExists(file);
+        return new IOException(
+                "the upload's stored file %s is damaged or missing; submit the job again"
+                        .formatted(file));
     }
 
     /// Sends an upload to another store.
     public void send(Key key, Frames frames) throws IOException {
         ChunkSender sender = new ChunkSender(frames);
-        for (Path chunk : chunks(list(key))) {
+        for (Path chunk : chunksOf(key)) {
             sender.add(String.valueOf(chunk.getFileName()), () -> read(key, chunk));
         }
         sender.finish();
@@ -152,18 +188,15 @@ public final class UploadStore {
 
     /// {@return the archive of an upload}
     public InputStream open(Key key) throws IOException {
-        Iterator<Path> chunks = chunks(list(key)).iterator();
+        Iterator<Path> chunks = chunksOf(key).iterator();
         return new PieceInput(
                 () -> chunks.hasNext() ? Optional.of(read(key, chunks.next())) : Optional.empty());
     }
 
-    /// A damaged upload is deleted, so that it is received again.
     private byte[] read(Key key, Path chunk) throws IOException {
         byte[] bytes = Files.exists(chunk) ? SmallFile.bytes(chunk, Frames.MAX_BYTES) : new byte[0];
         if (!chunk.endsWith(hash(bytes))) {
-            Files.deleteIfExists(list(key));
-            Files.deleteIfExists(chunk);
-            throw new IOException("a stored chunk of the upload is damaged");
+            throw damaged(key, chunk);
         }
         return bytes;
     }

@@ -7,6 +7,7 @@ import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.EarlyDeletions;
 import io.stoker.model.edge.FileTree;
 import io.stoker.model.edge.Frames;
+import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class UploadStoreTest {
@@ -210,6 +213,22 @@ class UploadStoreTest {
 
         assertThatThrownBy(() -> store.reserve(own.resolve("second"), 10L * MIB))
                 .hasMessageContaining("one user may take 16 MiB");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FLIP", "TRUNCATE", "ZERO_BLOCK", "DELETE"})
+    void noDamagedFileIsServedOrBackedUp(FileDamage damage) throws IOException {
+        UploadStore store = store();
+        byte[] bytes = random(1, 2);
+        UploadStore.Key key = send(store, "ada", bytes).key();
+        for (Path file : store.filesOf(key)) {
+            damage.apply(file, file, new Random(1));
+            assertThat(store.filesOf(key)).isEmpty();
+            assertThatThrownBy(() -> store.open(key).readAllBytes())
+                    .hasMessageContaining(file.toString());
+            assertThat(store.touch(key)).isFalse();
+            assertThat(store.open(send(store, "ada", bytes).key()).readAllBytes()).isEqualTo(bytes);
+        }
     }
 
     @Test

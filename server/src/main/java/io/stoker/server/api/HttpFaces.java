@@ -222,7 +222,7 @@ public final class HttpFaces implements AutoCloseable {
                         new HealthRoutes(guarded.views()),
                         new ClusterRoutes(guarded, cluster, events, config.version()),
                         series,
-                        new StateRoutes(guarded, data),
+                        new StateRoutes(guarded, data, metrics.backups()),
                         new ControllerRoutes(whole, data.map(EncryptionKeys::new)),
                         new MetricsRoutes(whole, metrics),
                         generator,

@@ -1,5 +1,7 @@
 package io.stoker.server.audit;
 
+import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.SmallFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,11 @@ public record AuditFiles(Path directory) {
 
     Path newest() {
         return directory.resolve(NEWEST);
+    }
+
+    /// Beside the folder, which holds only lines of the log.
+    private Path endNote() {
+        return directory.resolveSibling(directory.getFileName() + ".end");
     }
 
     /// The end of a log.
@@ -62,6 +70,30 @@ public record AuditFiles(Path directory) {
                 ? new Tail(0, AuditEntry.NOTHING_BEFORE)
                 : new Tail(
                         AuditEntry.numberOf(last.getFirst()), AuditEntry.hashOf(last.getFirst()));
+    }
+
+    /// Notes where the synced log ends, so that a log without its end is not taken for a shorter
+    /// one.
+    void noteEnd(Tail end) throws IOException {
+        AtomicFile.secret(endNote()).write(end.number() + " " + end.hash());
+    }
+
+    /// {@return the noted end, if it is after this one}
+    Optional<Tail> lostEnd(Tail found) throws IOException {
+        Path note = endNote();
+        String text =
+                Files.exists(note)
+                        ? new String(SmallFile.bytes(note, TAIL_BYTES), StandardCharsets.UTF_8)
+                        : "";
+        return Optional.of(text)
+                .filter(one -> one.matches("\\d{1,18} \\p{XDigit}{64}"))
+                .map(one -> new Tail(Long.parseLong(one.split(" ")[0]), one.split(" ")[1]))
+                .filter(end -> end.number() > found.number() && !end.hash().equals(found.hash()));
+    }
+
+    String describeLoss(Tail found, Tail end) {
+        return "%s: expected lines up to %d, found them up to %d"
+                .formatted(newest(), end.number(), found.number());
     }
 
     /// {@return the newest lines, oldest first}
@@ -163,6 +195,10 @@ public record AuditFiles(Path directory) {
                 }
             }
         }
-        return new Finding(lines, number + " " + before, "");
+        Tail found = new Tail(number, before);
+        return new Finding(
+                lines,
+                number + " " + before,
+                lostEnd(found).map(end -> describeLoss(found, end)).orElse(""));
     }
 }

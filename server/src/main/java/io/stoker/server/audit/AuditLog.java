@@ -39,7 +39,12 @@ public final class AuditLog implements AutoCloseable {
     private AuditLog(AuditFiles files, long fileBytes) throws IOException {
         this.files = files;
         this.fileBytes = fileBytes;
-        AuditFiles.Tail tail = files.tail();
+        AuditFiles.Tail found = files.tail();
+        // Going on from the lost end leaves a gap, which a later check finds.
+        AuditFiles.Tail tail = files.lostEnd(found).orElse(found);
+        if (!tail.equals(found)) {
+            LOG.warn("{}; the audit log goes on after that gap", files.describeLoss(found, tail));
+        }
         this.number = tail.number();
         this.last = tail.hash();
         this.file = openFile(files.newest());
@@ -143,6 +148,7 @@ public final class AuditLog implements AutoCloseable {
             closed = true;
             try (RandomAccessFile open = file) {
                 open.getFD().sync();
+                files.noteEnd(new AuditFiles.Tail(number, last));
             } catch (IOException broken) {
                 LOG.warn("the audit log did not close: {}", broken.toString());
             }

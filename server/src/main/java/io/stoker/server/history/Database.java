@@ -10,9 +10,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
@@ -40,9 +40,14 @@ final class Database {
             "it has another program's tables; name an empty database in the setting history, or an empty schema with currentSchema=NAME";
 
     private final HistoryConfig config;
+    private final SqliteFile file = new SqliteFile();
 
     Database(HistoryConfig config) {
         this.config = config;
+    }
+
+    SqliteFile file() {
+        return file;
     }
 
     /// {@return a connection to tables of this version, without auto-commit}
@@ -105,6 +110,10 @@ final class Database {
     }
 
     private Connection connect(int idleSeconds) throws SQLException {
+        Optional<String> moved = file.moved();
+        if (moved.isPresent()) {
+            throw new SQLException(moved.get() + "; try again");
+        }
         Connection connection = source(60, idleSeconds).getConnection();
         try {
             if (!config.shared()) {
@@ -147,15 +156,18 @@ final class Database {
     }
 
     /// SQLite gives later side files the permissions of the database.
-    private static void closeToOthers(Connection connection) throws SQLException, IOException {
+    private void closeToOthers(Connection connection) throws SQLException, IOException {
         String name =
                 new Sql("pragma database_list")
                         .rows(connection, row -> row.getString("file"))
                         .getFirst();
-        for (String suffix : List.of("", "-wal", "-shm")) {
-            Path file = Path.of(name + suffix);
-            if (Files.isRegularFile(file)) {
-                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        if (!name.isEmpty()) {
+            file.locate(Path.of(name));
+        }
+        for (String suffix : SqliteFile.SUFFIXES) {
+            Path one = Path.of(name + suffix);
+            if (Files.isRegularFile(one)) {
+                Files.setPosixFilePermissions(one, PosixFilePermissions.fromString("rw-------"));
             }
         }
     }
@@ -243,13 +255,14 @@ final class Database {
         }
     }
 
-    /// {@return the cause of a failure in one line, with its remedy}
+    /// {@return the cause of a failure in one line, with its remedy} Damage takes the history down.
     String explain(Exception failure) {
         Throwable cause =
                 failure instanceof java.sql.BatchUpdateException batch
                                 && batch.getNextException() != null
                         ? batch.getNextException()
                         : failure;
+        file.failed(cause);
         String text =
                 (cause instanceof SQLException
                                 ? String.valueOf(cause.getMessage())
@@ -259,7 +272,7 @@ final class Database {
         return DatabaseUrls.withoutPassword(text) + remedy(cause);
     }
 
-    private static String remedy(Throwable cause) {
+    private String remedy(Throwable cause) {
         String state =
                 switch (cause) {
                     case SQLiteException sqlite ->
@@ -269,7 +282,11 @@ final class Database {
                 };
         return switch (state) {
             case "SQLITE_NOTADB", "SQLITE_CORRUPT" ->
-                    "; the file is damaged: restore a backup, or move it away to begin a new history";
+                    "; the file is damaged: restore a backup, or move %s away to begin a new history"
+                            .formatted(config.file());
+            case "SQLITE_READONLY", "SQLITE_CANTOPEN" ->
+                    "; let the controller's user write to %s and its folder"
+                            .formatted(config.file());
             case "SQLITE_BUSY", "55P03" -> "; end the program that holds the lock";
             case "SQLITE_FULL", "SQLITE_IOERR", "53100" -> "; check the disk's free space";
             case "SQLITE_INTERRUPT", "57014" ->

@@ -40,10 +40,12 @@ public final class History implements AutoCloseable {
     private final LongSupplier clock;
     private final Consumer<Consumer<ClusterState>> onBrain;
     private final Semaphore readers = new Semaphore(MAX_READERS);
-    private final java.util.Queue<Connection> idle =
-            new java.util.concurrent.ConcurrentLinkedQueue<>();
+    private final java.util.Queue<Idle> idle = new java.util.concurrent.ConcurrentLinkedQueue<>();
     private volatile @Nullable HistoryWriter writer;
-    private volatile @Nullable Thread thread;
+    private volatile List<Thread> threads = List.of();
+
+    /// @param generation of the file when it was connected
+    private record Idle(Connection connection, int generation) {}
 
     /// @param onBrain runs a read of the state on the brain's thread, between commands
     public History(
@@ -75,9 +77,18 @@ public final class History implements AutoCloseable {
     /// @param cluster the id that the database keeps, so that no other cluster writes to it
     public void start(String cluster) {
         HistoryWriter started =
-                new HistoryWriter(config, database, backlog, recorder, clock, cluster);
+                new HistoryWriter(
+                        config, database, backlog, recorder, clock, cluster, this::closeIdle);
         writer = started;
-        thread = Thread.ofPlatform().name("stoker-history").daemon(true).start(started);
+        Thread.Builder builder = Thread.ofPlatform().daemon(true);
+        Thread writing = builder.name("stoker-history").start(started);
+        threads =
+                config.shared()
+                        ? List.of(writing)
+                        : List.of(
+                                builder.name("stoker-history-check")
+                                        .start(new BackgroundCheck(database, started)),
+                                writing);
     }
 
     public Recorder recorder() {
@@ -88,15 +99,25 @@ public final class History implements AutoCloseable {
         return new HistoryReader(this, List.of(), UnaryOperator.identity());
     }
 
-    /// {@return whether the database is open, and the last write succeeded}
+    /// {@return whether the database is open, shows no damage, and the last write succeeded}
     public boolean up() {
         HistoryWriter now = writer;
-        return now != null && now.opened() && mayWrite();
+        return now != null && now.opened() && mayWrite() && !database.file().suspect();
+    }
+
+    /// {@return why writing fails; empty while it works}
+    String failure() {
+        HistoryWriter now = writer;
+        return now == null ? "" : now.failure();
+    }
+
+    int generation() {
+        return database.file().generation();
     }
 
     private boolean mayWrite() {
         HistoryWriter now = writer;
-        return now != null && now.failure().isEmpty();
+        return now != null && failure().isEmpty();
     }
 
     /// {@return completes when the database has this state's commands, or after a short timeout} A
@@ -182,7 +203,7 @@ public final class History implements AutoCloseable {
     HistoryDump dump() {
         return atOneMoment(state -> {
             StateImage image = state.image();
-            return _ -> new HistoryDump(image, database.snapshot());
+            return _ -> new HistoryDump(image, database);
         });
     }
 
@@ -201,15 +222,16 @@ public final class History implements AutoCloseable {
         awaitTurn();
         long began = System.nanoTime();
         try {
-            Connection kept = idle.poll();
+            int generation = generation();
+            Connection kept = takeIdle(generation);
             try {
-                return read(kept == null ? database.connect() : kept, work);
+                return read(kept == null ? database.connect() : kept, generation, work);
             } catch (SQLException failed) {
                 if (kept == null || System.nanoTime() - began > TimeUnit.SECONDS.toNanos(1)) {
                     throw failed;
                 }
                 // The server may have restarted since that connection was used.
-                return read(database.connect(), work);
+                return read(database.connect(), generation, work);
             }
         } catch (SQLException failed) {
             throw new HistoryUnavailableException(database.explain(failed));
@@ -218,12 +240,22 @@ public final class History implements AutoCloseable {
         }
     }
 
-    private <T> T read(Connection connection, Work<T> work) throws SQLException {
+    private @Nullable Connection takeIdle(int generation) {
+        for (Idle one = idle.poll(); one != null; one = idle.poll()) {
+            if (one.generation() == generation) {
+                return one.connection();
+            }
+            Database.close(one.connection());
+        }
+        return null;
+    }
+
+    private <T> T read(Connection connection, int generation, Work<T> work) throws SQLException {
         try {
             database.limitRead(connection);
             T result = work.on(connection);
             connection.rollback();
-            idle.add(connection);
+            idle.add(new Idle(connection, generation));
             return result;
         } catch (SQLException | RuntimeException failed) {
             Database.close(connection);
@@ -289,8 +321,8 @@ public final class History implements AutoCloseable {
     }
 
     private void closeIdle() {
-        for (Connection one = idle.poll(); one != null; one = idle.poll()) {
-            Database.close(one);
+        for (Idle one = idle.poll(); one != null; one = idle.poll()) {
+            Database.close(one.connection());
         }
     }
 
@@ -305,11 +337,10 @@ public final class History implements AutoCloseable {
 
     /// Stops without writing what is left.
     void stop() {
-        Thread writing = thread;
-        if (writing != null) {
-            writing.interrupt();
+        for (Thread thread : threads) {
+            thread.interrupt();
             try {
-                writing.join(FLUSH_MILLIS);
+                thread.join(FLUSH_MILLIS);
             } catch (InterruptedException hurried) {
                 Thread.currentThread().interrupt();
             }

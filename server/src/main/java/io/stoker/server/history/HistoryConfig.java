@@ -42,6 +42,11 @@ public record HistoryConfig(String url, Path directory, long retentionMillis, lo
         return url.startsWith(POSTGRESQL);
     }
 
+    /// {@return the SQLite file, for messages}
+    String file() {
+        return url.substring(SQLITE.length()).replaceFirst("^file:(//)?", "");
+    }
+
     /// {@return where `stoker restore` leaves the history of a backup}
     public Path restoreFile() {
         return directory.resolve("restore.dump");

@@ -2,11 +2,13 @@ package io.stoker.server.history;
 
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.raft.Backup;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +19,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -47,18 +51,28 @@ public final class HistoryDump implements AutoCloseable {
     private final StateImage image;
     private final Connection connection;
 
-    HistoryDump(StateImage image, Connection connection) {
+    private final Database database;
+
+    HistoryDump(StateImage image, Database database) throws SQLException {
         this.image = image;
-        this.connection = connection;
+        this.database = database;
+        this.connection = database.snapshot();
     }
 
     /// {@return the history of a stopped controller whose state is `image`}
-    public static HistoryDump of(StateImage image, HistoryConfig config) throws IOException {
+    public static HistoryDump of(StateImage image, HistoryConfig config) {
         Database database = new Database(config);
-        try {
-            Database.close(database.migrate());
-            return new HistoryDump(image, database.snapshot());
-        } catch (SQLException failed) {
+        try (Connection first = database.migrate()) {
+            Optional<String> damage =
+                    config.shared() ? Optional.empty() : SqliteFile.findDamage(first);
+            if (damage.isPresent()) {
+                throw SqliteFile.corrupt(damage.get());
+            }
+            if (Tables.progress(first).cluster().isEmpty()) {
+                throw new SQLException(config + " is empty");
+            }
+            return new HistoryDump(image, database);
+        } catch (SQLException | IOException | NoSuchElementException failed) {
             throw new HistoryUnavailableException(database.explain(failed));
         }
     }
@@ -70,7 +84,11 @@ public final class HistoryDump implements AutoCloseable {
 
     /// Writes all tables, and leaves the stream open.
     public void write(OutputStream target) throws IOException {
-        write(connection, image.appliedIndex(), target);
+        try {
+            write(connection, image.appliedIndex(), target);
+        } catch (SQLException failed) {
+            throw new Backup.HistoryFailure(database.explain(failed));
+        }
     }
 
     /// Prepares the move of this cluster's SQLite history, if there is one, into the configured
@@ -90,6 +108,10 @@ public final class HistoryDump implements AutoCloseable {
                         .writeDurably(file -> {
                             try (OutputStream out = Files.newOutputStream(file)) {
                                 write(old, Long.MAX_VALUE, out);
+                            } catch (SQLException failed) {
+                                throw new IOException(
+                                        "history.db cannot be read: " + failed.getMessage(),
+                                        failed);
                             }
                         });
             }
@@ -97,7 +119,7 @@ public final class HistoryDump implements AutoCloseable {
     }
 
     private static void write(Connection connection, long maxIndex, OutputStream target)
-            throws IOException {
+            throws SQLException, IOException {
         GZIPOutputStream zipped = new GZIPOutputStream(target, 1 << 16);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(zipped, 1 << 16));
         out.writeInt(Database.VERSION);
@@ -112,8 +134,6 @@ public final class HistoryDump implements AutoCloseable {
                                         .formatted(maxIndex)
                                 : "select * from " + table;
                 write(statement.executeQuery(query), out);
-            } catch (SQLException failed) {
-                throw new IOException("the history cannot be read: " + failed.getMessage(), failed);
             }
         }
         out.flush();
@@ -127,7 +147,9 @@ public final class HistoryDump implements AutoCloseable {
             out.writeByte(columns);
             for (int column = 1; column <= columns; column++) {
                 Object value = rows.getObject(column);
-                if (value instanceof Number number) {
+                if (value == null) {
+                    throw SqliteFile.corrupt("a row lacks a value");
+                } else if (value instanceof Number number) {
                     out.writeByte(NUMBER);
                     out.writeLong(number.longValue());
                 } else {
@@ -149,6 +171,7 @@ public final class HistoryDump implements AutoCloseable {
             throws SQLException, IOException {
         String owner = Tables.lock(connection).cluster();
         if (owner.isEmpty()) {
+            requireIntact(file);
             try (DataInputStream in =
                     new DataInputStream(
                             new BufferedInputStream(
@@ -173,6 +196,18 @@ public final class HistoryDump implements AutoCloseable {
         }
         connection.commit();
         Files.delete(file);
+    }
+
+    /// The checksum is at the end, so it is compared before a length in the file is believed.
+    private static void requireIntact(Path file) throws SQLException {
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file), 1 << 16)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException damaged) {
+            throw new SQLException(
+                    "%s cannot be read (%s); restore the backup again, or delete that file to begin a new history"
+                            .formatted(file, damaged.getMessage()),
+                    damaged);
+        }
     }
 
     private static void load(DataInputStream in, String table, Connection connection)

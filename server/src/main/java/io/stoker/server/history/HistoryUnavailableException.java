@@ -5,7 +5,14 @@ public final class HistoryUnavailableException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
+    private final String reason;
+
     HistoryUnavailableException(String reason) {
         super("the history database is unavailable: " + reason);
+        this.reason = reason;
+    }
+
+    public String reason() {
+        return reason;
     }
 }

@@ -20,6 +20,7 @@ final class HistoryWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
     private static final long BATCH_MILLIS = 250;
     private static final long RETRY_MILLIS = 1_000;
+    private static final long PROBE_NANOS = 5_000_000_000L;
     private static final long PRUNE_MILLIS = 60_000;
     private static final long MEASURE_MILLIS = 600_000;
     private static final int MEASURED_AT_ONCE = 50_000;
@@ -30,6 +31,8 @@ final class HistoryWriter implements Runnable {
 
     private final HistoryConfig config;
     private final Database database;
+    private final SqliteFile file;
+    private final Runnable closeReaders;
     private final Backlog backlog;
     private final Recorder recorder;
     private final LongSupplier clock;
@@ -39,6 +42,7 @@ final class HistoryWriter implements Runnable {
     private volatile boolean opened;
     private volatile String failure = "";
     private long storedIndex;
+    private long probedNanos = System.nanoTime();
     private long pruneAt;
     private long measureAt;
     private SizeScan scan;
@@ -55,7 +59,10 @@ final class HistoryWriter implements Runnable {
             Backlog backlog,
             Recorder recorder,
             LongSupplier clock,
-            String cluster) {
+            String cluster,
+            Runnable closeReaders) {
+        this.file = database.file();
+        this.closeReaders = closeReaders;
         this.config = config;
         this.database = database;
         this.backlog = backlog;
@@ -71,8 +78,14 @@ final class HistoryWriter implements Runnable {
         try {
             while (true) {
                 try (Connection connection = open()) {
-                    while (true) {
-                        backlog.await(BATCH_MILLIS, step(connection));
+                    try {
+                        while (!file.suspect() && file.moved().isEmpty() && !file.changed()) {
+                            boolean eager = step(connection);
+                            file.written();
+                            backlog.await(BATCH_MILLIS, eager);
+                        }
+                    } finally {
+                        release(connection);
                     }
                 } catch (SQLException | IOException | RuntimeException failed) {
                     fail(failed);
@@ -84,9 +97,32 @@ final class HistoryWriter implements Runnable {
         }
     }
 
+    /// Completes a moved file with its log, which only the open connections still find.
+    private void release(Connection connection) throws InterruptedException {
+        file.release();
+        closeReaders.run();
+        Optional<String> moved = file.moved();
+        if (moved.isEmpty()) {
+            return;
+        }
+        LOG.warn("{}; the history is opened again, and filled with what it lacks", moved.get());
+        try {
+            connection.rollback();
+            connection.setAutoCommit(true);
+            while (new Sql("pragma wal_checkpoint(truncate)").number(connection) != 0) {
+                fail(new SQLException(moved.get() + ", and a backup or a report still reads it"));
+                Thread.sleep(RETRY_MILLIS);
+            }
+        } catch (SQLException failed) {
+            LOG.warn("the former history may lack its newest rows: {}", failed.getMessage());
+        }
+    }
+
     private Connection open() throws SQLException, IOException {
+        file.prepare();
         Connection connection = database.migrate();
         try {
+            file.verify(connection);
             boolean empty = Tables.progress(connection).cluster().isEmpty();
             connection.commit();
             if (empty && config.shared() && !Files.exists(config.restoreFile())) {
@@ -105,9 +141,11 @@ final class HistoryWriter implements Runnable {
             connection.commit();
         } catch (SQLException | IOException | RuntimeException failed) {
             Database.close(connection);
+            noteFailure(failed);
             opened = false;
             throw failed;
         }
+        file.written();
         opened = true;
         tried.complete(null);
         return connection;
@@ -140,6 +178,12 @@ final class HistoryWriter implements Runnable {
                             ? write(connection, batch.get())
                             : position(Tables.progress(connection)).index();
             connection.commit();
+        }
+        // An idle cluster must notice an outage too.
+        if (System.nanoTime() - probedNanos > PROBE_NANOS) {
+            Tables.progress(connection);
+            connection.commit();
+            probedNanos = System.nanoTime();
         }
         if (writes) {
             maintain(connection);

@@ -12,7 +12,7 @@ final class HistoryMetrics {
     static void register(PrometheusRegistry registry, Views views) {
         GaugeWithCallback.builder()
                 .name("stoker_history_up")
-                .help("1 while the history database takes writes")
+                .help("1 while the history database takes writes and shows no damage")
                 .callback(gauge ->
                         views.history().ifPresent(history -> gauge.call(history.up() ? 1 : 0)))
                 .register(registry);

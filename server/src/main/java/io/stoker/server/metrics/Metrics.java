@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Every metric of one controller, in a registry of its own. Safe for any thread.
@@ -30,6 +31,7 @@ public final class Metrics implements AutoCloseable {
     private final AutoCloseable subscription;
     private final AutoCloseable scalingSubscription;
     private final AutoCloseable deadlineSubscription;
+    private volatile Optional<BackupTimes> backups = Optional.empty();
     private final ReentrantLock scraping = new ReentrantLock();
 
     private Metrics(Controller controller, String version) {
@@ -64,9 +66,15 @@ public final class Metrics implements AutoCloseable {
         return new Metrics(controller, version);
     }
 
-    /// Reports the free space of the controller's data directory.
+    /// Reports the free space of the controller's data directory, and its backups.
     public void watchDisk(Path directory) {
         disks.watch(directory);
+        backups = Optional.of(new BackupTimes(directory));
+        backups.get().register(registry);
+    }
+
+    public Optional<BackupTimes> backups() {
+        return backups;
     }
 
     /// {@return where other parts of the process may register their own metrics}

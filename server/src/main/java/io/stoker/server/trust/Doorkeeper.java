@@ -74,6 +74,7 @@ public final class Doorkeeper implements AutoCloseable {
         this.pace = pace;
         InstantSource clock = InstantSource.system();
         this.authority = Authority.open(authorityIn(data), clock);
+        authority.repair();
         this.self = Holder.controller(name);
         this.hosts = List.copyOf(hosts);
         this.keys = keysIn(data);

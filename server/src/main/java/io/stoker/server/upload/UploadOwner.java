@@ -4,6 +4,7 @@ import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.FileTree;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,10 @@ final class UploadOwner {
         if (!Files.isDirectory(folder)) {
             return;
         }
-        String before = Files.exists(note) ? SmallFile.text(note, 200).strip() : "";
+        String before =
+                Files.exists(note)
+                        ? new String(SmallFile.bytes(note, 1 << 16), StandardCharsets.UTF_8).strip()
+                        : "";
         String present = "%s %019d".formatted(cluster, index);
         if (!checked
                 && !before.isEmpty()

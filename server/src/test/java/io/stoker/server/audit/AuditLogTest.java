@@ -2,22 +2,32 @@ package io.stoker.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class AuditLogTest {
 
     private static final AuditEntry ENTRY = new AuditEntry(1_000, "ada", "", "POST /x", 200, "");
 
-    @TempDir private Path folder;
+    private Path folder;
+
+    @BeforeEach
+    void create(@TempDir Path data) throws IOException {
+        folder = Files.createDirectory(data.resolve("audit"));
+    }
 
     private AuditFiles files() {
         return new AuditFiles(folder);
@@ -37,6 +47,19 @@ class AuditLogTest {
 
     private void forge(List<String> lines) throws IOException {
         Files.write(files().newest(), lines);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void damageIsFoundBeforeAndAfterTheLogGoesOn(FileDamage damage, @TempDir Path elsewhere)
+            throws IOException {
+        write("a", "b");
+        Path older = Files.copy(files().newest(), elsewhere.resolve("older"));
+        write("c", "d");
+        damage.apply(files().newest(), older, new Random(1));
+        assertThat(files().verify().damage()).contains("audit.log");
+        write("e");
+        assertThat(files().verify().damage()).contains("audit.log");
     }
 
     @Test
@@ -149,9 +172,9 @@ class AuditLogTest {
 
     @Test
     void aLineWithoutItsEndGoesAtTheNextStart() throws IOException {
-        write("a", "b");
+        write("a");
         String whole = Files.readString(files().newest());
-        Files.writeString(files().newest(), whole.substring(0, whole.length() - 20));
+        Files.writeString(files().newest(), whole + whole.substring(0, whole.length() - 20));
         write("c");
 
         assertThat(files().verify().damage()).isEmpty();

@@ -463,6 +463,7 @@ final class ApiTour {
                 HEAD /metrics/gpu
                 HEAD /api/v1/state
                 HEAD /api/v1/backup
+                POST /api/v1/backup/failure
                 HEAD /api/v1/stream
                 """);
         api.cluster.among(new Admitting(), true);

@@ -20,13 +20,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is written down of requests, and what becomes of too many.
 class AuditAndLimitsTest {
 
-    @TempDir private Path folder;
+    private Path folder;
+
+    @BeforeEach
+    void create(@TempDir Path data) throws IOException {
+        folder = Files.createDirectory(data.resolve("audit"));
+    }
 
     @Test
     void writesDownWhoChangedWhatAndWhoWasRefused() throws IOException {

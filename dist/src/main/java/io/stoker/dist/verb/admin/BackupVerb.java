@@ -8,6 +8,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.wire.ClientException;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.reason.Plural;
@@ -24,6 +25,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -108,11 +110,30 @@ public final class BackupVerb extends NamedVerb {
                             Plural.of(image.queues().size(), "queue"),
                             time(image),
                             file);
-            BackupParts.describe(image, Backup.unpack(file, Optional.empty()))
-                    .forEach(session.out()::println);
+            Backup.Contents contents = Backup.unpack(file, Optional.empty());
+            BackupParts.describe(image, contents).forEach(session.out()::println);
+            warn(contents, session);
             return ExitCode.OK;
         } catch (JournalException refused) {
+            reportFailure(arguments, session);
             throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
+        } catch (IOException | CliFailure notStored) {
+            reportFailure(arguments, session);
+            throw notStored;
+        }
+    }
+
+    /// The controller has seen only that its last byte was sent.
+    private static void reportFailure(Arguments arguments, Session session) {
+        if (arguments.text("--data-dir").isPresent()) {
+            return;
+        }
+        try {
+            Servers.client(arguments, session)
+                    .connection()
+                    .call("POST", "/api/v1/backup/failure", "application/json", "{}");
+        } catch (ClientException | CliFailure olderOrAway) {
+            // The first failure is the one to show.
         }
     }
 
@@ -143,22 +164,50 @@ public final class BackupVerb extends NamedVerb {
     private static void fromJournal(
             StateImage image, Path data, String history, boolean authority, Path file)
             throws IOException {
-        BackupParts.Saved saved = BackupParts.of(data, image, authority);
+        List<String> lacks = new ArrayList<>();
+        Optional<HistoryDump> dump = dump(image, data, history, lacks);
         try (OutputStream out = new java.io.BufferedOutputStream(Files.newOutputStream(file))) {
-            if (history.equals("off")
-                    || history.isEmpty() && !Files.exists(data.resolve("history/history.db"))) {
-                Backup.write(saved.image(), saved.files(), _ -> {}, out);
-                return;
-            }
-            try (HistoryDump dump =
-                    HistoryDump.of(image, HistoryConfig.of(history, data, Long.MAX_VALUE))) {
-                Backup.write(saved.image(), saved.files(), dump::write, out);
-            } catch (HistoryUnavailableException | IllegalArgumentException refused) {
-                throw new CliFailure(
-                        ExitCode.FAILURE,
-                        refused.getMessage() + "; --history off saves only the state");
-            }
+            BackupParts.write(
+                    Optional.of(data),
+                    image,
+                    authority,
+                    dump.isPresent() ? dump.get()::write : _ -> {},
+                    lacks,
+                    out);
+        } finally {
+            dump.ifPresent(HistoryDump::close);
         }
+    }
+
+    private static Optional<HistoryDump> dump(
+            StateImage image, Path data, String history, List<String> lacks) {
+        Path sqlite = data.resolve("history/history.db");
+        if (history.equals("off")) {
+            return Optional.empty();
+        }
+        if (history.isEmpty() && !Files.exists(sqlite)) {
+            if (Files.exists(data.resolve("history"))) {
+                lacks.add(
+                        "the history: %s is missing; --history names another database"
+                                .formatted(sqlite));
+            }
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    HistoryDump.of(image, HistoryConfig.of(history, data, Long.MAX_VALUE)));
+        } catch (HistoryUnavailableException down) {
+            lacks.add("the history: " + down.reason());
+            return Optional.empty();
+        } catch (IllegalArgumentException refused) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    refused.getMessage() + "; --history off saves only the state");
+        }
+    }
+
+    static void warn(Backup.Contents contents, Session session) {
+        contents.lacks().forEach(part -> session.say("warning: the backup lacks " + part));
     }
 
     /// Keeps the file that is there: another would be readable by everybody.

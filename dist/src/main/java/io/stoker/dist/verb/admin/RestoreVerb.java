@@ -71,6 +71,7 @@ public final class RestoreVerb extends NamedVerb {
                             BackupVerb.time(image),
                             String.join("\n", BackupParts.describe(image, contents)),
                             data);
+            BackupVerb.warn(contents, session);
             return ExitCode.OK;
         } catch (JournalException refused) {
             throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));

@@ -4,6 +4,7 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.UserSecret;
 import io.stoker.model.edge.SmallFile;
+import io.stoker.model.reason.Plural;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.raft.Backup;
 import io.stoker.raft.BackupFiles;
@@ -11,14 +12,17 @@ import io.stoker.server.upload.NeededUploads;
 import io.stoker.trust.Authority;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,12 +41,39 @@ public final class BackupParts {
 
     private BackupParts() {}
 
-    /// What a backup holds beside the history.
-    public record Saved(StateImage image, BackupFiles files) {}
-
+    /// Writes a backup. A part that cannot be read is left out, and the backup says so.
+    ///
+    /// @param data absent where the controller keeps no files
     /// @param authority whether the keys that admit machines, and the first administrator's token,
     ///   are included
-    public static Saved of(Path data, StateImage image, boolean authority) throws IOException {
+    /// @param known what it is known to lack already
+    /// @return a line for each part that it lacks
+    public static List<String> write(
+            Optional<Path> data,
+            StateImage image,
+            boolean authority,
+            Backup.HistorySource history,
+            List<String> known,
+            OutputStream out)
+            throws IOException {
+        List<String> lacks = new ArrayList<>(known);
+        Map<String, String> texts = new TreeMap<>();
+        List<Path> files = List.of();
+        StateImage saved = image;
+        if (data.isPresent()) {
+            files = files(data.get(), image, authority, lacks);
+            saved = authority ? image : hidingKey(data.get(), image, texts, lacks);
+        }
+        if (!lacks.isEmpty()) {
+            texts.put(BackupFiles.LACKS, "%.15000s".formatted(String.join("\n", lacks)));
+        }
+        Backup.write(saved, new BackupFiles(data.orElse(Path.of("")), files, texts), history, out)
+                .ifPresent(lacks::add);
+        return lacks;
+    }
+
+    private static List<Path> files(
+            Path data, StateImage image, boolean authority, List<String> lacks) throws IOException {
         // `audit.log` comes first, before it can be rotated.
         var files = new ArrayList<>(filesIn(data.resolve(AUDIT)).reversed());
         files.addAll(filesIn(data.resolve(CurveFile.NAME)));
@@ -50,28 +81,55 @@ public final class BackupParts {
             files.addAll(filesIn(data.resolve(AUTHORITY)));
             files.addAll(filesIn(data.resolve(AUTHORITY).resolve("members")));
             files.addAll(filesIn(data.resolve("token")));
+            try {
+                new EncryptionKeys(data).check();
+                if (Authority.existed(data.resolve(AUTHORITY))) {
+                    Authority.open(data.resolve(AUTHORITY), InstantSource.system()).check();
+                }
+            } catch (IOException damaged) {
+                lacks.add("an intact authority: " + damaged.getMessage());
+            }
         }
+        int missing = 0;
         for (UploadStore.Key key : NeededUploads.of(image)) {
-            files.addAll(store(data).filesOf(key));
+            List<Path> upload = store(data).filesOf(key);
+            missing += upload.isEmpty() ? 1 : 0;
+            files.addAll(upload);
         }
-        // With the signing key, a reader of the backup could make tokens of any local user or
-        // running job. A cluster with neither TLS nor secrets restores whole without its folder
-        // `ca`.
-        boolean hidesKey =
-                !authority
-                        && (Authority.isIn(data.resolve(AUTHORITY))
-                                || !image.resources(UserSecret.class).isEmpty());
-        Optional<SigningKey> key = image.access().signingKey().filter(_ -> hidesKey);
-        Optional<String> encrypted =
-                key.isPresent()
-                        ? new EncryptionKeys(data).encrypt(SIGNING_KEY, key.get().hex())
-                        : Optional.empty();
-        return new Saved(
-                hidesKey ? image.withoutSigningKey() : image,
-                new BackupFiles(
-                        data,
-                        files,
-                        encrypted.map(text -> Map.of(SIGNING_KEY, text)).orElse(Map.of())));
+        if (missing > 0) {
+            lacks.add(
+                    Plural.of(missing, "upload")
+                            + ": missing or damaged in "
+                            + data.resolve(UPLOADS));
+        }
+        for (Path file : List.copyOf(files)) {
+            if (!Files.isReadable(file) && Files.exists(file)) {
+                files.remove(file);
+                lacks.add(file + ": it cannot be read");
+            }
+        }
+        return files;
+    }
+
+    /// With the signing key, a reader of the backup could make tokens of any local user or running
+    /// job. A cluster with neither TLS nor secrets restores whole without its folder `ca`.
+    private static StateImage hidingKey(
+            Path data, StateImage image, Map<String, String> texts, List<String> lacks) {
+        if (!Authority.existed(data.resolve(AUTHORITY))
+                && image.resources(UserSecret.class).isEmpty()) {
+            return image;
+        }
+        Optional<SigningKey> key = image.access().signingKey();
+        try {
+            if (key.isPresent()) {
+                new EncryptionKeys(data)
+                        .encrypt(SIGNING_KEY, key.get().hex())
+                        .ifPresent(text -> texts.put(SIGNING_KEY, text));
+            }
+        } catch (IOException damaged) {
+            lacks.add("the key of running jobs' tokens: " + damaged.getMessage());
+        }
+        return image.withoutSigningKey();
     }
 
     /// {@return the signing key of the backup that a directory was restored from, if its folder

@@ -106,7 +106,8 @@ final class CurveFile {
 
     private void read() throws IOException {
         try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
-            Content content = JSON.readValue(in, Content.class);
+            // Only a read to the end compares the checksum.
+            Content content = JSON.readValue(in.readAllBytes(), Content.class);
             content.cluster()
                     .forEach(one -> samples.add(Instant.parse(one.time()).toEpochMilli(), one));
             controller.views().restore(content.jobs());
