@@ -80,7 +80,7 @@ class QueueLifeTest {
 
         assertThat(state(runs)).isEqualTo(JobState.SCHEDULED);
         assertThat(reason(waits))
-                .isEqualTo(new PendingReason.QueueQuota("a", 6_000, 2_000, -1, 0, 1_000));
+                .isEqualTo(new PendingReason.QueueQuota("a", 6_000, 2_000, -1, 0, 1_000, 6_000));
         put(new QueueSpec("a", false).withQuota(7_000));
         assertThat(state(waits)).isEqualTo(JobState.SCHEDULED);
     }

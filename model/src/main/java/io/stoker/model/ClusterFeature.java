@@ -167,6 +167,9 @@ public enum ClusterFeature {
     KERNEL_ERRORS_IN_DRAINS(17),
     RESERVED_NAMES(17),
     USED_JOB_NUMBERS(17),
+    OWNED_NODES(17, "queues that own nodes"),
+    UNASSIGNED_LENDING(17, "the policy lendUnassigned"),
+    QUOTA_REMOVALS(17),
     QUEUE_NO_INHERIT(17, "queues with noInherit"),
     RESUME_CHOICES(17, "requeues with resume or restart");
 

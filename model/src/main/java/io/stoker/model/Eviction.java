@@ -18,6 +18,8 @@ public record Eviction(long jobId, long epoch, Why why, long forJobId) {
         /// It goes on elsewhere, so that a domain becomes free.
         MIGRATION,
         /// Its GPUs are idle, and its queue takes them back.
-        IDLE
+        IDLE,
+        /// It is a guest on a node whose owner wants it back.
+        OWNER
     }
 }

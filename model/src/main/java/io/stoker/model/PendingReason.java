@@ -124,14 +124,33 @@ public sealed interface PendingReason {
     /// @param quotaGpuMilli thousandths of GPUs they may count on
     /// @param borrowGpuMilli thousandths they may hold beyond that; below 0 for no limit
     /// @param availableGpuMilli thousandths they may take now, borrowed ones included
+    /// @param unassignedGpuMilli thousandths that no quota covers, if lending those would help
     record QueueQuota(
             String queue,
             long gpuMilli,
             long quotaGpuMilli,
             long borrowGpuMilli,
             long availableGpuMilli,
-            long wantedGpuMilli)
+            long wantedGpuMilli,
+            long unassignedGpuMilli)
             implements PendingReason {
+        public QueueQuota(
+                String queue,
+                long gpuMilli,
+                long quotaGpuMilli,
+                long borrowGpuMilli,
+                long availableGpuMilli,
+                long wantedGpuMilli) {
+            this(
+                    queue,
+                    gpuMilli,
+                    quotaGpuMilli,
+                    borrowGpuMilli,
+                    availableGpuMilli,
+                    wantedGpuMilli,
+                    0);
+        }
+
         public String code() {
             return "QueueQuota";
         }

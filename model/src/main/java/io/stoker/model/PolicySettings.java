@@ -76,6 +76,12 @@ public final class PolicySettings {
                         policy -> policy.probation() ? "on" : "off",
                         (policy, value) -> policy.probation(isOn("probation", value)))
                 .feature(ClusterFeature.PROBATION);
+        rows.text(
+                        "lendUnassigned",
+                        TEXT,
+                        policy -> policy.lendUnassigned() ? "on" : "off",
+                        (policy, value) -> policy.lendUnassigned(isOn("lendUnassigned", value)))
+                .feature(ClusterFeature.UNASSIGNED_LENDING);
     }
 
     private static void addForRealPrograms(SettingTable.Rows<PolicySpec, PolicySpecBuilder> rows) {

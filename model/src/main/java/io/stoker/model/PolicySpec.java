@@ -35,6 +35,7 @@ import java.util.List;
 ///   and recent use go first; under the orders `priority`, `fair` and `multifactor`
 /// @param probation whether large gangs take a node last for two days after its repair; it needs
 ///   the fault history, which `health=off` does not keep
+/// @param lendUnassigned whether queues with a quota may borrow the GPUs that no quota covers
 @RecordBuilder
 public record PolicySpec(
         String order,
@@ -54,7 +55,8 @@ public record PolicySpec(
         long lostAfterMillis,
         boolean privateShm,
         boolean userShare,
-        boolean probation) {
+        boolean probation,
+        boolean lendUnassigned) {
     /// The variable by which a job overrides [#privateShm()], and by which its nodes learn it.
     public static final String PRIVATE_SHM_VARIABLE = "STOKER_PRIVATE_SHM";
 
@@ -93,7 +95,10 @@ public record PolicySpec(
 
     /// How a new cluster schedules. [#DEFAULT] stays what old journals and experiments assume.
     public static final PolicySpec NEW_CLUSTER =
-            DEFAULT.withBackfill("easy").withUserShare(true).withProbation(true);
+            DEFAULT.withBackfill("easy")
+                    .withUserShare(true)
+                    .withProbation(true)
+                    .withLendUnassigned(true);
 
     /// First come, first served, best fit, anybody may pass, for good.
     public static final PolicySpec PLAIN =
@@ -118,6 +123,48 @@ public record PolicySpec(
                     "backfillDepth: expected 1 to %d, or 0 for the default, found %d"
                             .formatted(MAX_BACKFILL_DEPTH, backfillDepth));
         }
+    }
+
+    /// The constructor of release 0.4.0.
+    public PolicySpec(
+            String order,
+            String place,
+            String backfill,
+            String preemption,
+            String defragment,
+            boolean elastic,
+            boolean strict,
+            int ageingPerHour,
+            long reserveAfterMillis,
+            long usageHalfLifeMillis,
+            String health,
+            String recovery,
+            int backfillDepth,
+            String weights,
+            long lostAfterMillis,
+            boolean privateShm,
+            boolean userShare,
+            boolean probation) {
+        this(
+                order,
+                place,
+                backfill,
+                preemption,
+                defragment,
+                elastic,
+                strict,
+                ageingPerHour,
+                reserveAfterMillis,
+                usageHalfLifeMillis,
+                health,
+                recovery,
+                backfillDepth,
+                weights,
+                lostAfterMillis,
+                privateShm,
+                userShare,
+                probation,
+                false);
     }
 
     /// Policies under which jobs end with the lease of their node.
@@ -308,6 +355,10 @@ public record PolicySpec(
 
     public PolicySpec withUserShare(boolean value) {
         return PolicySpecBuilder.builder(this).userShare(value).build();
+    }
+
+    public PolicySpec withLendUnassigned(boolean value) {
+        return PolicySpecBuilder.builder(this).lendUnassigned(value).build();
     }
 
     public PolicySpec withProbation(boolean value) {

@@ -18,6 +18,7 @@ import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.QueueLimitsBuilder;
 import io.stoker.model.feature.QueueTiers;
 import io.stoker.model.measure.IdleAction;
+import java.util.List;
 import java.util.Map;
 
 /// The settings of a queue. A plan replays jobs that were accepted already, so it leaves out the
@@ -429,5 +430,27 @@ public final class QueueSettings {
                 .help(
                         "Settings that it does not take from the queues above, such as max-time,idle-gpus; or none.")
                 .label("not inherited");
+        rows.text(
+                        "owns",
+                        SettingUnit.TEXT,
+                        q -> q.owns().isEmpty() ? "none" : q.owns(),
+                        (d, v) -> d.queue().owns(ownedNodes(v)))
+                .feature(ClusterFeature.OWNED_NODES)
+                .flag("--owns NODES")
+                .help(
+                        "Nodes that it gets back from other queues at once, such as n[03-04]; or none.");
+    }
+
+    private static String ownedNodes(String text) {
+        List<String> names =
+                text.equals("none") ? List.of() : HostList.names(text.replace(", ", ","));
+        for (String name : names) {
+            if (!name.matches(NodeSelector.WORD)) {
+                throw new IllegalArgumentException(
+                        "owns: expected names of nodes, such as n03,gpu[01-04], or none; found \"%s\""
+                                .formatted(name));
+            }
+        }
+        return names.isEmpty() ? "" : HostList.of(names.stream().distinct().toList());
     }
 }

@@ -37,6 +37,7 @@ import java.util.List;
 /// @param idleGpusMillis see [io.stoker.model.feature.IdleRule]; 0 for the rule of the queue above
 /// @param powerWatts the `power` of jobs that set none; 0 for that of the queue above
 /// @param noInherit the settings that it does not take from the queues above
+/// @param owns a [HostList] of the nodes that other queues use only as guests; empty for none
 @RecordBuilder
 public record QueueSpec(
         String name,
@@ -60,7 +61,8 @@ public record QueueSpec(
         long idleGpusMillis,
         IdleAction idleAction,
         int powerWatts,
-        List<InheritedSetting> noInherit) {
+        List<InheritedSetting> noInherit,
+        String owns) {
 
     /// No limit on what is borrowed or lent.
     public static final long UNLIMITED = -1;
@@ -87,6 +89,7 @@ public record QueueSpec(
         name = JobSpec.requireText("queue", name, 128);
         noInherit =
                 noInherit.isEmpty() ? List.of() : noInherit.stream().distinct().sorted().toList();
+        require("owns", owns.length(), 0, QueueAdmission.MAX_NODES_LENGTH);
         require("weight", weight, 1, MAX_WEIGHT);
         require("tier", tier, 0, QueueTiers.MAX);
         if (idleGpusMillis != 0 && idleGpusMillis < MIN_IDLE_MILLIS) {
@@ -160,7 +163,8 @@ public record QueueSpec(
                 idleGpusMillis,
                 idleAction,
                 powerWatts,
-                List.of());
+                List.of(),
+                "");
     }
 
     /// The constructor of release 0.3.0.

@@ -40,7 +40,12 @@ final class ReasonWords {
                 why.borrowGpuMilli() == 0
                         ? " and may not borrow"
                         : " and may borrow " + ReasonText.gpus(why.borrowGpuMilli());
-        return "queue %s has %s%s, with %s%s available now; this job needs %s"
+        String unassigned =
+                why.unassignedGpuMilli() == 0
+                        ? ""
+                        : "; the quotas cover %s fewer than the cluster has, which `stoker policy lendUnassigned=on` lends"
+                                .formatted(amount(why.unassignedGpuMilli(), "GPU"));
+        return "queue %s has %s%s, with %s%s available now; this job needs %s%s"
                 .formatted(
                         why.queue(),
                         why.quotaGpuMilli() == 0
@@ -51,7 +56,8 @@ final class ReasonWords {
                         why.availableGpuMilli() == 0
                                 ? "no GPUs"
                                 : amount(why.availableGpuMilli(), "GPU"),
-                        ReasonText.gpus(why.wantedGpuMilli()));
+                        ReasonText.gpus(why.wantedGpuMilli()),
+                        unassigned);
     }
 
     static String message(PendingReason.BudgetExhausted why) {

@@ -108,6 +108,7 @@ final class PlanCodec {
     private static EvictionWhyRecord encode(Eviction.Why why) {
         return switch (why) {
             case PREEMPTION -> EvictionWhyRecord.EVICTION_WHY_PREEMPTION;
+            case OWNER -> EvictionWhyRecord.EVICTION_WHY_OWNER;
             case IDLE -> EvictionWhyRecord.EVICTION_WHY_IDLE;
             case RECLAIM -> EvictionWhyRecord.EVICTION_WHY_RECLAIM;
             case MIGRATION -> EvictionWhyRecord.EVICTION_WHY_MIGRATION;
@@ -117,6 +118,7 @@ final class PlanCodec {
     private static Eviction.Why decode(EvictionWhyRecord why) throws MalformedException {
         return switch (why) {
             case EVICTION_WHY_PREEMPTION -> Eviction.Why.PREEMPTION;
+            case EVICTION_WHY_OWNER -> Eviction.Why.OWNER;
             case EVICTION_WHY_IDLE -> Eviction.Why.IDLE;
             case EVICTION_WHY_RECLAIM -> Eviction.Why.RECLAIM;
             case EVICTION_WHY_MIGRATION -> Eviction.Why.MIGRATION;

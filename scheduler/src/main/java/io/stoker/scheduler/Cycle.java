@@ -75,6 +75,7 @@ final class Cycle {
     final Optional<Defragmentation> defragmentation;
     final StartSizes sizes;
     final ElasticShrink shrink;
+    final OwnedNodesPass owned;
     final ElasticGrowth growth;
     final List<Resize> grown = new ArrayList<>();
     final List<GangPlacement> claims = new ArrayList<>();
@@ -113,6 +114,7 @@ final class Cycle {
         ElasticGangs elastic = state.running().elastic();
         this.shrink = new ElasticShrink(free, elastic, placer, sizes, claimed, now);
         this.growth = new ElasticGrowth(free, elastic, placer, view, queue, now);
+        this.owned = new OwnedNodesPass(this);
         this.defragmentation =
                 Policies.defragments(policy)
                         ? Optional.of(
@@ -127,6 +129,7 @@ final class Cycle {
         claimants.startOrKeep();
         settlePromises();
         claimants.startElsewhere();
+        owned.run();
         for (Realm realm : Realm.values()) {
             // Where nobody waits there is nothing to do, unless gangs may grow or promises are kept
             // from cycle to cycle.
@@ -139,7 +142,7 @@ final class Cycle {
         }
         defragmentation.ifPresent(by -> claims.addAll(by.claims()));
         preemption.ifPresent(by -> claims.addAll(by.claims()));
-        List<Eviction> evictions = new ArrayList<>();
+        List<Eviction> evictions = new ArrayList<>(owned.evictions());
         preemption.ifPresent(by -> evictions.addAll(by.evictions()));
         defragmentation.ifPresent(by -> evictions.addAll(by.evictions()));
         List<Resize> resizes = new ArrayList<>(shrink.resizes());
@@ -182,6 +185,7 @@ final class Cycle {
     /// waited for may have moved forward.
     private long againAt() {
         long at = preemption.map(Preemption::againAt).orElse(0L);
+        at = at == 0 || owned.againAt() != 0 && owned.againAt() < at ? owned.againAt() : at;
         for (Realm realm : Realm.values()) {
             List<Promises.Promise> promises = queue.promises().all(realm);
             long startAt = promises.isEmpty() ? 0 : promises.getFirst().startAt();
@@ -206,6 +210,7 @@ final class Cycle {
     boolean mayMove() {
         return preemption.filter(by -> !by.evictions().isEmpty()).isEmpty()
                 && shrink.shrunk().isEmpty()
+                && owned.evictions().isEmpty()
                 && !isFull();
     }
 

@@ -233,7 +233,8 @@ final class JobTrial {
         Placer.Outcome outcome =
                 room == TimeGuard.Room.TOO_LITTLE
                         ? NOWHERE
-                        : view.search(excluded, () -> sizes.place(head, gang, target));
+                        : cycle.owned.placeByOwnership(
+                                run, excluded, () -> sizes.place(head, gang, target));
         guard.leave();
         List<Allocation> workers =
                 outcome.workers().isEmpty() ? takePromised(run, head) : outcome.workers();

@@ -36,6 +36,7 @@ final class LoneStart {
                 || !startsOnly(policy)
                 || state.running().elastic().anyAsked()
                 || !state.claims().isEmpty()
+                || !state.owners().isEmpty()
                 || !onlyRoomDecides(lone.get().job(), state.rules(policy, now), now)) {
             return Optional.empty();
         }

@@ -41,7 +41,8 @@ final class MadeRoom {
     boolean makes(Shape shape) {
         QueuedJob head = shape.head();
         boolean shrinks = cycle.policy.elastic() && !shrinkTried;
-        if (preemption.isEmpty() && !shrinks || PodJob.neverPreempts(head.job().spec())) {
+        boolean owns = !cycle.state.owners().nodesOf(head.job().spec().queue()).isEmpty();
+        if (preemption.isEmpty() && !shrinks && !owns || PodJob.neverPreempts(head.job().spec())) {
             return false;
         }
         TimeGuard.Room room = guard.enter(head);
@@ -53,7 +54,8 @@ final class MadeRoom {
         long delay = cycle.rules.isPlain() ? 0 : cycle.state.running().longestGraceMillis();
         long before = cycle.work();
         Run whole = Run.claim(head.job(), cycle.now, delay);
-        List<Allocation> place = shrinks ? shrinksFor(head, whole) : List.of();
+        List<Allocation> place = owns ? cycle.owned.claimWithCommonNodes(head, whole) : List.of();
+        place = place.isEmpty() && shrinks ? shrinksFor(head, whole) : place;
         // Who gives workers in this cycle is not looked at as a victim in the same one.
         if (place.isEmpty() && preemption.isPresent() && cycle.shrink.shrunk().isEmpty()) {
             place =

@@ -36,7 +36,52 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                     @Nullable String userShare,
             @Doc("whether large gangs take a node last for two days after its repair")
                     @Values({"off", "on"})
-                    @Nullable String probation) {
+                    @Nullable String probation,
+            @Doc("whether queues with a quota may borrow the GPUs that no quota covers")
+                    @Values({"off", "on"})
+                    @Nullable String lendUnassigned) {
+
+        /// The constructor of release 0.4.0.
+        public Spec(
+                String order,
+                String place,
+                String backfill,
+                String preemption,
+                String defragment,
+                boolean elastic,
+                boolean strict,
+                int ageingPerHour,
+                double reserveAfterSeconds,
+                double usageHalfLifeSeconds,
+                String health,
+                String recovery,
+                int backfillDepth,
+                String weights,
+                @Nullable String lostAfter,
+                @Nullable Boolean privateShm,
+                @Nullable String userShare,
+                @Nullable String probation) {
+            this(
+                    order,
+                    place,
+                    backfill,
+                    preemption,
+                    defragment,
+                    elastic,
+                    strict,
+                    ageingPerHour,
+                    reserveAfterSeconds,
+                    usageHalfLifeSeconds,
+                    health,
+                    recovery,
+                    backfillDepth,
+                    weights,
+                    lostAfter,
+                    privateShm,
+                    userShare,
+                    probation,
+                    null);
+        }
 
         /// The policies of a controller before 0.4.0.
         public Spec(
@@ -85,7 +130,32 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             List<String> health,
             List<String> recovery,
             @Nullable List<String> userShare,
-            @Nullable List<String> probation) {
+            @Nullable List<String> probation,
+            @Nullable List<String> lendUnassigned) {
+
+        /// The constructor of release 0.4.0.
+        public Choices(
+                List<String> order,
+                List<String> place,
+                List<String> backfill,
+                List<String> preemption,
+                List<String> defragment,
+                List<String> health,
+                List<String> recovery,
+                @Nullable List<String> userShare,
+                @Nullable List<String> probation) {
+            this(
+                    order,
+                    place,
+                    backfill,
+                    preemption,
+                    defragment,
+                    health,
+                    recovery,
+                    userShare,
+                    probation,
+                    null);
+        }
 
         /// The constructor of release 0.3.0.
         public Choices(

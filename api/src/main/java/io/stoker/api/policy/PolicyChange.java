@@ -37,7 +37,54 @@ public record PolicyChange(
                 @Nullable String userShare,
         @Doc("whether large gangs take a node last for two days after its repair")
                 @Values({"off", "on"})
-                @Nullable String probation) {
+                @Nullable String probation,
+        @Doc("whether queues with a quota may borrow the GPUs that no quota covers")
+                @Values({"off", "on"})
+                @Nullable String lendUnassigned) {
+
+    /// The constructor of release 0.4.0.
+    public PolicyChange(
+            @Nullable String order,
+            @Nullable String place,
+            @Nullable String backfill,
+            @Nullable String preemption,
+            @Nullable String defragment,
+            @Nullable Boolean elastic,
+            @Nullable Boolean strict,
+            @Nullable Integer ageingPerHour,
+            @Nullable Double reserveAfterSeconds,
+            @Nullable Double usageHalfLifeSeconds,
+            @Nullable String health,
+            @Nullable String recovery,
+            @Nullable Integer backfillDepth,
+            @Nullable String weights,
+            @Nullable Map<String, Object> spec,
+            @Nullable String lostAfter,
+            @Nullable Boolean privateShm,
+            @Nullable String userShare,
+            @Nullable String probation) {
+        this(
+                order,
+                place,
+                backfill,
+                preemption,
+                defragment,
+                elastic,
+                strict,
+                ageingPerHour,
+                reserveAfterSeconds,
+                usageHalfLifeSeconds,
+                health,
+                recovery,
+                backfillDepth,
+                weights,
+                spec,
+                lostAfter,
+                privateShm,
+                userShare,
+                probation,
+                null);
+    }
 
     /// The constructor of release 0.3.0.
     public PolicyChange(

@@ -42,7 +42,9 @@ public record Queue(
             @Values({"warn", "requeue", "cancel"}) String idleAction,
             @Doc("of each GPU, for jobs that set no power") int powerWatts,
             @Doc("settings that it does not take from the queues above, or `none`")
-                    String noInherit) {
+                    String noInherit,
+            @Doc("nodes that it gets back from other queues at once, such as `n[03-04]`; or `none`")
+                    String owns) {
 
         /// The constructor of release 0.4.0.
         public Spec(
@@ -97,6 +99,7 @@ public record Queue(
                     idleGpusSeconds,
                     idleAction,
                     powerWatts,
+                    "none",
                     "none");
         }
 

@@ -39,7 +39,9 @@ public record QueueChange(
         @Values({"warn", "requeue", "cancel"}) @Nullable String idleAction,
         @Range(min = 0, max = 10_000) @Nullable Integer powerWatts,
         @Doc("settings not to take from the queues above, such as `max-time,idle-gpus`; or `none`")
-                @Nullable String noInherit) {
+                @Nullable String noInherit,
+        @Doc("nodes that it gets back from other queues at once, such as `n[03-04]`; or `none`")
+                @Nullable String owns) {
 
     /// The constructor of release 0.4.0.
     public QueueChange(
@@ -96,6 +98,7 @@ public record QueueChange(
                 idleGpusSeconds,
                 idleAction,
                 powerWatts,
+                null,
                 null);
     }
 

@@ -29,6 +29,7 @@ public interface Check {
                 new AdmissionCheck(),
                 new GuaranteeCheck(),
                 new ShareCheck(),
+                new OwnerCheck(),
                 new ProbationCheck(),
                 new ProgressCheck(world),
                 new StarvationCheck(),

@@ -96,6 +96,7 @@ final class StarvationCheck implements Check {
         return state.policy().reserveAfterMillis() > 0
                 && state.scheduling().promised().isEmpty()
                 && state.scheduling().claims().isEmpty()
+                && state.scheduling().owners().isEmpty()
                 && !followsWindow(cluster, first)
                 && (!state.policy().strict()
                         || cluster.waiting().stream().allMatch(cluster.empty()::fits))

@@ -3,6 +3,7 @@ package io.stoker.chaos.oracle;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
@@ -17,6 +18,7 @@ import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.feature.NvlinkGang;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -57,6 +59,14 @@ public final class NodeRules {
                                 .flatMap(one -> one.spec().gpus().stream())
                                 .anyMatch(gpu -> !gpu.virtual());
         return withheld ? WHOLE_NODE : NodeHardware.notReady(node);
+    }
+
+    /// {@return the names of the nodes that a job's queue owns, or else those that others own}
+    public static List<String> owned(ClusterState state, JobSpec job, boolean own) {
+        return state.queues().values().stream()
+                .filter(queue -> own == (job.queue() + "/").startsWith(queue.name() + "/"))
+                .flatMap(queue -> HostList.names(queue.owns()).stream())
+                .toList();
     }
 
     public static boolean hasPortsDown(NodeSpec node) {

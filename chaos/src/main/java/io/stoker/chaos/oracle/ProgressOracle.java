@@ -145,7 +145,50 @@ public final class ProgressOracle {
                 && cluster.now() > attempt.startedAt() + job.spec().preemption().minRunMillis();
     }
 
-    private boolean startsOn(Capacity room, Job job) {
+    /// {@return whether the job fits its queue's own nodes once the guests there are stopped}
+    public boolean mustGetOwnNodes(Job job) {
+        List<String> own = NodeRules.owned(cluster.state(), job.spec(), true);
+        List<String> others =
+                cluster.state().nodes().stream()
+                        .map(node -> node.spec().name())
+                        .filter(name -> !own.contains(name))
+                        .toList();
+        return !own.isEmpty()
+                && !PodJob.neverPreempts(job.spec())
+                && cluster.state().scheduling().claims().isEmpty()
+                && cluster.state().scheduling().promised().isEmpty()
+                && queues.budgetSurelyAllows(job)
+                && !policy.strict()
+                && contenders.stream()
+                        .noneMatch(other ->
+                                other != job
+                                        && !NodeRules.owned(cluster.state(), other.spec(), true)
+                                                .isEmpty())
+                && cluster.excluding(others)
+                        .without(guest ->
+                                guest.liveAttempt() != null
+                                        && quotas.mayBorrow(guest)
+                                        && guest.spec().reservation().isEmpty()
+                                        && NodeRules.owned(cluster.state(), guest.spec(), false)
+                                                .containsAll(own)
+                                        && cluster.holders().stream()
+                                                .anyMatch(one ->
+                                                        one.job() == guest
+                                                                && own.contains(
+                                                                        cluster.nodeOf(
+                                                                                        one
+                                                                                                .allocation())
+                                                                                .spec()
+                                                                                .name())))
+                        .fits(job);
+    }
+
+    private boolean startsOn(Capacity all, Job job) {
+        // A guest takes only free room, so that is all that it must take.
+        Capacity room =
+                all == cluster && quotas.mayBorrow(job)
+                        ? all
+                        : all.excluding(NodeRules.owned(cluster.state(), job.spec(), false));
         return room.fits(job)
                 && new Quotas(room).allow(job.spec())
                 && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()) + claimedInQueue(job))

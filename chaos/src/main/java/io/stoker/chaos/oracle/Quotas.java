@@ -69,6 +69,10 @@ public record Quotas(Capacity cluster, boolean countsUnusable) {
                 || all.stream().noneMatch(QueueSpec::hasQuota)) {
             return true;
         }
+        // Owned nodes justify a start beyond the quota, and a refusal within it.
+        if (all.stream().anyMatch(queue -> !queue.owns().isEmpty())) {
+            return moreGpuMilli == 0;
+        }
         // Gangs that stop may justify a refusal, but never demand one.
         var use =
                 new Quotas(
@@ -90,7 +94,7 @@ public record Quotas(Capacity cluster, boolean countsUnusable) {
                 && branch(queue).anyMatch(path -> use.excess(path) <= 0);
     }
 
-    private boolean mayBorrow(Job job) {
+    public boolean mayBorrow(Job job) {
         return !QueueTiers.isProtected(job.spec(), cluster.state().queues()::get)
                 && job.spec().preemption().preemptible()
                 && job.promise() == null
@@ -131,7 +135,7 @@ public record Quotas(Capacity cluster, boolean countsUnusable) {
     private long mayTake(String path) {
         long left = quota(path) - used(path);
         if (path.isEmpty()) {
-            return left;
+            return left + (cluster.state().policy().lendUnassigned() ? unassigned() : 0);
         }
         long overKept = used(path) - kept(path);
         long ceiling =
@@ -140,6 +144,29 @@ public record Quotas(Capacity cluster, boolean countsUnusable) {
                         - Math.max(0, overKept)
                         + limit(spec(path).borrowGpuMilli());
         return Math.max(left, Math.max(0, -overKept) + Math.min(ceiling, mayTake(parent(path))));
+    }
+
+    private long unassigned() {
+        Collection<QueueSpec> all = cluster.state().queues().values();
+        long gpus =
+                cluster.state().nodes().stream().mapToLong(node -> node.spec().gpus().size()).sum();
+        boolean keeps = all.stream().anyMatch(queue -> queue.lendGpuMilli() >= 0);
+        return Math.max(
+                0,
+                gpus * GpuRequest.WHOLE_MILLI
+                        - all.stream().mapToLong(QueueSpec::quotaGpuMilli).sum()
+                        - (keeps
+                                ? cluster.state().queues().keySet().stream()
+                                        .filter(queue -> !apply(queue))
+                                        .mapToLong(queue ->
+                                                cluster.state()
+                                                        .scheduling()
+                                                        .running()
+                                                        .tenants()
+                                                        .held(queue)
+                                                        .gpuMilli())
+                                        .sum()
+                                : 0));
     }
 
     private long quota(String path) {

@@ -438,6 +438,12 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 5) {
             reservedLabels();
         }
+        if (seed % 7 == 5) {
+            steps.addAll(new ShareDraw(draw).owner(draw.anyNode() + "," + draw.anyNode()));
+        }
+        if (seed % 10 == 9) {
+            steps.add(new Step(1 + draw.below(900), "set POLICY cluster 9000 lendUnassigned=on"));
+        }
         if (seed % 29 == 4) {
             steps.add(new Step(100 + seed % 900, "used-numbers 5000"));
         }

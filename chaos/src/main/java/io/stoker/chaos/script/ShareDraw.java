@@ -21,6 +21,26 @@ record ShareDraw(Choices draw) {
         return steps;
     }
 
+    /// The last queue buys two nodes, and submits a few jobs of its own.
+    List<Step> owner(String nodes) {
+        String queue = draw.queues().isEmpty() ? "default" : draw.queues().getLast();
+        int at = 1 + draw.below(900);
+        List<Step> steps = new ArrayList<>();
+        steps.add(new Step(at, "set QUEUE %s %d owns=%s".formatted(queue, SECONDS, nodes)));
+        for (int number = 0; number < 4; number++) {
+            steps.add(
+                    new Step(
+                            at + 1 + draw.below(900),
+                            "submit owner%d workload: {executor: compute, duration_ms: 200000}; gpus: %d; workers: %d; queue: %s"
+                                    .formatted(
+                                            number,
+                                            draw.oneOf(1, 2, 4),
+                                            draw.oneOf(1, 1, 3),
+                                            queue)));
+        }
+        return steps;
+    }
+
     List<Step> sweep(String queue) {
         String job =
                 " workload: {executor: compute, duration_ms: 300000}; gpus: 4; time: {limit: 6m}; queue: "

@@ -228,6 +228,7 @@ public final class ClaimDecisions {
                     case PREEMPTION -> "stopped to make room for job %d";
                     case RECLAIM -> "stopped because job %d's queue wants its share back";
                     case IDLE -> "stopped because its GPUs were idle, and job %d waited for them";
+                    case OWNER -> "stopped because job %d's queue owns this node";
                     case MIGRATION -> "moved to make room for job %d";
                 };
         if (eviction.why() == Eviction.Why.IDLE

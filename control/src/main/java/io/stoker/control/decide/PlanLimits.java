@@ -54,17 +54,22 @@ final class PlanLimits {
             group.claims().stream()
                     .filter(claim -> claim.jobId() == group.jobId())
                     .findFirst()
-                    .flatMap(claim -> start(state, claim))
-                    .ifPresent(run ->
-                            rules.refusesWithout(victims, run)
-                                    .ifPresentOrElse(
-                                            why -> refuse(group.jobId(), why, refused),
-                                            () -> later.add(run)));
+                    .ifPresent(claim ->
+                            start(state, claim)
+                                    .ifPresent(run ->
+                                            rules.refusesWithout(victims, run, claim.workers())
+                                                    .ifPresentOrElse(
+                                                            why ->
+                                                                    refuse(
+                                                                            group.jobId(),
+                                                                            why,
+                                                                            refused),
+                                                            () -> later.add(run))));
         }
         for (GangPlacement gang : plan.placements()) {
             start(state, gang)
                     .ifPresent(run ->
-                            rules.refuses(run)
+                            rules.refuses(run, gang.workers())
                                     .ifPresentOrElse(
                                             why -> refuse(gang.jobId(), why, refused),
                                             () -> rules.count(run)));

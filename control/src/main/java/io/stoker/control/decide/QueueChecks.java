@@ -162,7 +162,9 @@ final class QueueChecks {
     /// cluster}
     private static Optional<String> neverAdmitted(ClusterState state, JobSpec job) {
         Tenants tenants = state.scheduling().running().tenants();
-        if (tenants.isUnlimited(job.queue()) || !state.free().hasNodes(job.realm())) {
+        if (tenants.isUnlimited(job.queue())
+                || !state.scheduling().owners().nodesOf(job.queue()).isEmpty()
+                || !state.free().hasNodes(job.realm())) {
             return Optional.empty();
         }
         return state.rules()

@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
@@ -30,8 +31,30 @@ final class QueueDecisions {
             return Decision.refused(
                     Decider.unknownPolicy("queue.place", place, Policies.placementNames()));
         }
+        Optional<Rejection> taken = secondOwner(state, c.queue());
+        if (taken.isPresent()) {
+            return Decision.refused(taken.get());
+        }
         Optional<QueueSpec> before = Optional.ofNullable(state.queues().get(c.queue().name()));
         return Decision.done(new Event.QueueChanged(c.queue(), before, c.by()));
+    }
+
+    private static Optional<Rejection> secondOwner(ClusterState state, QueueSpec queue) {
+        for (String node : HostList.names(queue.owns())) {
+            Optional<String> owner =
+                    state.scheduling()
+                            .owners()
+                            .of(node)
+                            .filter(other -> !other.equals(queue.name()));
+            if (owner.isPresent()) {
+                return Optional.of(
+                        new Rejection.InvalidSetting(
+                                "owns: expected nodes without an owner, found %s, which queue %s owns; remove it from that queue's --owns first"
+                                        .formatted(node, owner.get()),
+                                false));
+            }
+        }
+        return Optional.empty();
     }
 
     static Decision delete(ClusterState state, Command.DeleteQueue c) {

@@ -2,6 +2,7 @@ package io.stoker.control.settings;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ChangeSettings;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.InheritedSetting;
 import io.stoker.model.QueueAdmission;
@@ -74,7 +75,9 @@ record QueueMerge(ClusterState state, ChangeSettings change) {
             }
         }
         usedQuota = Math.min(usedQuota, known.quotaGpuMilli());
-        if (wanted.quotaGpuMilli() < usedQuota) {
+        // Without a quota, a queue takes whatever is free.
+        boolean removed = !wanted.hasQuota() && state.has(ClusterFeature.QUOTA_REMOVALS);
+        if (wanted.quotaGpuMilli() < usedQuota && !removed) {
             return tooLow("quotaGpuMilli", usedQuota, wanted.quotaGpuMilli());
         }
         return limit("maxGpuMilli", known.maxGpuMilli(), wanted.maxGpuMilli(), own.gpuMilli())

@@ -191,6 +191,11 @@ public final class ClusterChecks {
                     "probation=on",
                     "probation is off, so large gangs do not avoid nodes that were just repaired");
         }
+        if ("off".equals(policy.lendUnassigned())) {
+            findings.put(
+                    "lendUnassigned=on",
+                    "lendUnassigned is off, so queues with a quota leave a new machine idle");
+        }
         if (policy.backfill().equals("none")) {
             findings.put(
                     "backfill=" + Setting.POLICY_BACKFILL.builtIn(),

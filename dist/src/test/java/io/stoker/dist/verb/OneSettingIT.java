@@ -62,6 +62,7 @@ class OneSettingIT {
                     Map.entry("quotaGpuMilli", "64 65"),
                     Map.entry("admission.maxTimeSeconds", "900 800"),
                     Map.entry("noInherit", "tier power"),
+                    Map.entry("owns", "n1 n2"),
                     Map.entry("order", "sjf las"),
                     Map.entry("place", "spread fgd"),
                     Map.entry("backfill", "easy none"),
@@ -71,6 +72,7 @@ class OneSettingIT {
                     Map.entry("recovery", "auto restart"),
                     Map.entry("userShare", "on off"),
                     Map.entry("probation", "on off"),
+                    Map.entry("lendUnassigned", "on off"),
                     Map.entry("max", "3 4"));
 
     enum Through {

@@ -174,7 +174,7 @@ class SettingRowsTest {
             case HOSTS -> "g[1-4]";
             case SELECTOR -> "!nvme";
             case POLICY, TEXT ->
-                    row.key().matches("userShare|probation")
+                    row.key().matches("userShare|probation|lendUnassigned")
                             ? "on"
                             : names.getOrDefault(row.key(), "other");
         };

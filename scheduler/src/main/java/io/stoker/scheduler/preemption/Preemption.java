@@ -142,6 +142,14 @@ public final class Preemption {
         return Optional.ofNullable(displaced.peek()).map(this::stopped);
     }
 
+    /// The cycle has stopped this gang for the owner of its node.
+    public void stoppedForOwner(RunningGang guest) {
+        rivalry.readHolders();
+        rivalry.stopped(guest);
+        vain.clear();
+        spare = Optional.empty();
+    }
+
     /// Those who were stopped and have no other place wait in their queues.
     public void forgetDisplaced() {
         displaced.clear();

@@ -131,11 +131,7 @@ final class Rivalry {
 
     /// {@return the job that room is to be searched for, as the rule sees it}
     Challenger challenger(RunningJobs running, PendingJob wanted) {
-        HolderTable.Ranks ranks = new HolderTable.Ranks(order, byOrder);
-        if (!read) {
-            holders.refresh(ranks, now);
-            read = true;
-        }
+        HolderTable.Ranks ranks = readHolders();
         boolean mayReclaim = mayReclaim(wanted);
         borrowing.clear();
         reclaimable = mayReclaim ? reclaimable(running, wanted) : Collections.emptySet();
@@ -155,6 +151,15 @@ final class Rivalry {
                         tier > 0 ? queues(running, wanted, true) : inTier,
                         sparesPeers(wanted)),
                 now);
+    }
+
+    HolderTable.Ranks readHolders() {
+        HolderTable.Ranks ranks = new HolderTable.Ranks(order, byOrder);
+        if (!read) {
+            holders.refresh(ranks, now);
+            read = true;
+        }
+        return ranks;
     }
 
     /// {@return the result of a search that may stop no gang which a disruption budget protects}

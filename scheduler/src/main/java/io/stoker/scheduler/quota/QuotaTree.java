@@ -104,12 +104,17 @@ public final class QuotaTree {
 
     /// {@return how much its jobs may take now, in thousandths of GPUs; 0 or less for nothing}
     public long mayTake(String queue) {
+        return mayTake(queue, 0);
+    }
+
+    /// @param unassigned GPUs beyond all quotas that may be borrowed too
+    public long mayTake(String queue, long unassigned) {
         Node leaf = leaf(queue);
         if (!leaf.takesPart()) {
             return ANY;
         }
         List<Node> line = leaf.line();
-        long above = line.getFirst().quota() - used(line.getFirst());
+        long above = line.getFirst().quota() + unassigned - used(line.getFirst());
         for (int i = 1; i < line.size(); i++) {
             Node node = line.get(i);
             long fromAbove = Math.min(node.lent() - taken(node) + node.borrow(), above);

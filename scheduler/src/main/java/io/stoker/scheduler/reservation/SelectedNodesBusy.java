@@ -3,7 +3,13 @@ package io.stoker.scheduler.reservation;
 import io.stoker.model.PendingReason;
 
 /// There is room, but not on the nodes that a job's selector allows.
-public record SelectedNodesBusy(String selector) implements PendingReason.Further {
+///
+/// @param queue the queue that set the selector; empty where the job did
+public record SelectedNodesBusy(String selector, String queue) implements PendingReason.Further {
+
+    public SelectedNodesBusy(String selector) {
+        this(selector, "");
+    }
 
     @Override
     public String code() {
@@ -12,6 +18,8 @@ public record SelectedNodesBusy(String selector) implements PendingReason.Furthe
 
     @Override
     public String message() {
-        return "there is room only on nodes that its nodeSelector leaves out: " + selector;
+        return queue.isEmpty()
+                ? "there is room only on nodes that its nodeSelector leaves out: " + selector
+                : "there is room only outside the nodes of queue %s: %s".formatted(queue, selector);
     }
 }

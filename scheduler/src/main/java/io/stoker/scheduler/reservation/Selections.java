@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 public final class Selections {
 
     private final FreeIndex free;
+    private final NodeOwners owners;
     private final TreeMap<String, Selection> used = new TreeMap<>();
 
     private final TreeMap<String, Map<Integer, BitSet>> lackingByQueue = new TreeMap<>();
@@ -35,6 +36,11 @@ public final class Selections {
 
     Selections(FreeIndex free) {
         this.free = free;
+        this.owners = new NodeOwners(free);
+    }
+
+    public NodeOwners owners() {
+        return owners;
     }
 
     /// A job came, or with -1 has ended.

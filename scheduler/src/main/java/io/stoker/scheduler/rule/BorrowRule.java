@@ -2,7 +2,6 @@ package io.stoker.scheduler.rule;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
-import io.stoker.model.Realm;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
@@ -10,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// A job that cannot be preempted does not borrow, because the owner of the quota could not reclaim
 /// it.
@@ -55,21 +53,28 @@ final class BorrowRule implements Rule {
 
     private void distribute() {
         Tenants tenants = context.tenants();
-        long uncovered =
-                Stream.of(Realm.values()).mapToLong(context.free()::capacityGpuMilli).sum();
+        long uncovered = context.capacityGpuMilli();
         for (String queue : tenants.queues()) {
             left.put(queue, tenants.spec(queue).quotaGpuMilli());
-            uncovered -= tenants.spec(queue).quotaGpuMilli();
+            uncovered -= tenants.spec(queue).quotaGpuMilli() + ownedBeyondQuota(queue);
         }
         left.put(NO_QUOTA, Math.max(0, uncovered));
         for (String queue : tenants.queues()) {
             long used = tenants.held(queue).protectedGpuMilli() + planned.getOrDefault(queue, 0L);
+            used = context.owners().isEmpty() ? used : Math.max(0, used - ownedBeyondQuota(queue));
             for (String source : sources(queue)) {
                 long part = Math.min(used, left.getOrDefault(source, 0L));
                 left.merge(source, -part, Long::sum);
                 used -= part;
             }
         }
+    }
+
+    /// Other queues' jobs of this kind cannot run on those GPUs, so they would take common ones.
+    private long ownedBeyondQuota(String queue) {
+        return Math.max(
+                0,
+                context.owners().gpuMilli(queue) - context.tenants().spec(queue).quotaGpuMilli());
     }
 
     /// {@return the queues whose quotas this one is entitled to, its own first}

@@ -44,7 +44,7 @@ record PartitionRule(RuleContext context) implements Rule {
         if (selections.anyOfQueues()) {
             for (String queue : JobQueues.of(run.spec())) {
                 String nodes = QueueAdmission.of(queue, context.tenants()::spec).nodes();
-                out.nodes(selections.excluded(nodes), new SelectedNodesBusy(nodes));
+                out.nodes(selections.excluded(nodes), new SelectedNodesBusy(nodes, queue));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.stoker.scheduler.quota.ReclaimRule;
 import io.stoker.scheduler.running.QuotaLayout;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A queue takes no more than its quota and what it may borrow ([QuotaTree]).
@@ -24,6 +25,8 @@ public final class QuotaRule implements Rule {
     /// The use if no part is refused, with the GPUs that jobs make unusable. It says who may be
     /// stopped, never who may start.
     private Optional<QuotaTree> asPlanned = Optional.empty();
+
+    private long unassigned = -1;
 
     QuotaRule(RuleContext context) {
         this.context = context;
@@ -61,7 +64,7 @@ public final class QuotaRule implements Rule {
     @Override
     public Optional<PendingReason> refuses(Run run) {
         String queue = run.spec().queue();
-        long room = worstCase().mayTake(queue);
+        long room = mayTake(queue);
         if (run.gpuMilli() == 0 || run.gpuMilli() <= room) {
             return Optional.empty();
         }
@@ -73,12 +76,34 @@ public final class QuotaRule implements Rule {
                         node.quota(),
                         context.queue(run).borrowGpuMilli(),
                         Math.max(0, room),
-                        run.gpuMilli()));
+                        run.gpuMilli(),
+                        run.gpuMilli() <= worstCase().mayTake(queue, unassigned())
+                                ? unassigned()
+                                : 0));
+    }
+
+    private long mayTake(String queue) {
+        return worstCase().mayTake(queue, context.lendsUnassigned() ? unassigned() : 0);
+    }
+
+    /// {@return the GPUs that no quota covers} Where a queue keeps a part of its quota to itself,
+    /// those that queues without a quota hold do not count: borrowers would take the kept ones.
+    private long unassigned() {
+        if (unassigned < 0) {
+            Tenants tenants = context.tenants();
+            QuotaLayout layout = tenants.quotaLayout();
+            long left = context.capacityGpuMilli() - layout.assigned();
+            for (String queue : layout.limitsLending() ? tenants.queues() : Set.<String>of()) {
+                left -= layout.leaf(queue).takesPart() ? 0 : tenants.held(queue).gpuMilli();
+            }
+            unassigned = Math.max(0, left);
+        }
+        return unassigned;
     }
 
     /// {@return what its queue must give back before the run is admitted; 0 or less for nothing}
     public long missingGpuMilli(Run run) {
-        return run.gpuMilli() - worstCase().mayTake(run.spec().queue());
+        return run.gpuMilli() - mayTake(run.spec().queue());
     }
 
     /// {@return whether the run is admitted once its queue has given back so much}

@@ -4,9 +4,11 @@ import io.stoker.model.Allocation;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.StopRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.running.RunningJobs;
@@ -26,10 +28,24 @@ public record RuleContext(
         Windows windows,
         PromisedPlaces promised,
         boolean preempts,
+        boolean lendsUnassigned,
         int featureLevel,
         long now) {
     Tenants tenants() {
         return running.tenants();
+    }
+
+    NodeOwners owners() {
+        return windows.selections().owners();
+    }
+
+    /// {@return thousandths of GPUs on all nodes, open or not}
+    long capacityGpuMilli() {
+        long sum = 0;
+        for (Realm realm : Realm.values()) {
+            sum += free.capacityGpuMilli(realm);
+        }
+        return sum;
     }
 
     UnusableGpus unusable() {
@@ -88,7 +104,14 @@ public record RuleContext(
 
     RuleContext withoutPromises() {
         return new RuleContext(
-                free, running, windows, new PromisedPlaces(), preempts, featureLevel, now);
+                free,
+                running,
+                windows,
+                new PromisedPlaces(),
+                preempts,
+                lendsUnassigned,
+                featureLevel,
+                now);
     }
 
     boolean isCurrentLevel() {
@@ -108,6 +131,7 @@ public record RuleContext(
         LIMITS,
         QUOTAS,
         RECLAIM,
+        OWNERS,
         SHARES
     }
 
@@ -121,6 +145,7 @@ public record RuleContext(
             case REFUSED_NODES ->
                     ClusterFeature.REFUSED_NODES.isOn(featureLevel)
                             && windows.selections().anyRefused();
+            case OWNERS -> !owners().isEmpty();
             case PROMISES -> !promised.isEmpty();
             case POWER_BUDGETS -> free.power().active();
             case LIMITS -> isCurrentLevel() && tenants().anyLimit();

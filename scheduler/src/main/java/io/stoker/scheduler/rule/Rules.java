@@ -45,6 +45,7 @@ public final class Rules {
                     new Entry(PartitionRule::new, When.ALWAYS, PartitionRule::scope),
                     new Entry(
                             CapabilityRule::new, When.MISSING_CAPABILITIES, CapabilityRule::scope),
+                    new Entry(GuestRule::new, When.OWNERS, null),
                     new Entry(PromiseRule::new, When.PROMISES, null),
                     new Entry(QuarantineRule::new, When.ALWAYS, null),
                     new Entry(PowerRule::new, When.POWER_BUDGETS, null),
@@ -121,6 +122,24 @@ public final class Rules {
         return Optional.empty();
     }
 
+    /// {@return why the run may not start on these places}
+    public Optional<PendingReason> refuses(Run run, List<Allocation> workers) {
+        return context.owners().holdsAll(run.spec().queue(), workers)
+                ? refusesOnOwnNodes(run)
+                : refuses(run);
+    }
+
+    /// {@return why the run may not start on its queue's own nodes, where no quota binds it}
+    public Optional<PendingReason> refusesOnOwnNodes(Run run) {
+        return rules.stream()
+                .filter(rule ->
+                        !(rule instanceof QuotaRule
+                                || rule instanceof BorrowRule
+                                || rule instanceof UnusableGpuRule))
+                .flatMap(rule -> rule.refuses(run).stream())
+                .findFirst();
+    }
+
     /// {@return whether all runs of this queue, [#scope] and number of GPUs are known to pass every
     /// rule other than the quota}
     public boolean admitsSimilarButForQuota(Run run) {
@@ -162,6 +181,7 @@ public final class Rules {
                         context.windows(),
                         new PromisedPlaces(),
                         context.preempts(),
+                        context.lendsUnassigned(),
                         context.featureLevel(),
                         context.now());
         var run =
@@ -245,8 +265,14 @@ public final class Rules {
 
     /// {@return why the run may not start even after these gangs have ended}
     public Optional<PendingReason> refusesWithout(List<RunningGang> gangs, Run run) {
+        return refusesWithout(gangs, run, List.of());
+    }
+
+    /// {@return the same for a start on these places}
+    public Optional<PendingReason> refusesWithout(
+            List<RunningGang> gangs, Run run, List<Allocation> workers) {
         gangs.forEach(gang -> release(gang, 1));
-        Optional<PendingReason> reason = refuses(run);
+        Optional<PendingReason> reason = refuses(run, workers);
         gangs.forEach(gang -> release(gang, -1));
         return reason;
     }
@@ -259,6 +285,15 @@ public final class Rules {
         }
         var out = new Exclusions();
         rules.forEach(rule -> rule.exclude(run, out));
+        steps += out.steps();
+        return out;
+    }
+
+    /// {@return the same, and these nodes too}
+    public Exclusions exclusionsAnd(Run run, BitSet nodes) {
+        var out = new Exclusions();
+        rules.forEach(rule -> rule.exclude(run, out));
+        out.nodes(nodes, new PendingReason.NotEvaluated());
         steps += out.steps();
         return out;
     }

@@ -85,6 +85,7 @@ public final class QuotaLayout {
 
     private final Node root = add("", List.of());
     private long[] used = {};
+    private long assigned;
     private boolean limitsLending;
     private boolean limitsBorrowing;
     private final Map<String, Node> leaves = new LinkedHashMap<>();
@@ -100,11 +101,21 @@ public final class QuotaLayout {
         Node leaf = leaf(queue.name());
         Node node = leaf.parent();
         leaf.quota = queue.quotaGpuMilli();
+        assigned += leaf.quota;
         node.borrow = queue.borrowGpuMilli() < 0 ? ANY : queue.borrowGpuMilli();
         node.lend = queue.lendGpuMilli() < 0 ? ANY : queue.lendGpuMilli();
         node.takesPart = queue.hasQuota();
         limitsLending |= node.lend != ANY;
         limitsBorrowing |= node.borrow != ANY;
+    }
+
+    /// {@return the sum of all quotas}
+    public long assigned() {
+        return assigned;
+    }
+
+    public boolean limitsLending() {
+        return limitsLending;
     }
 
     public boolean anyCapped() {

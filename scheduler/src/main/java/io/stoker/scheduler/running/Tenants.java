@@ -336,6 +336,11 @@ public final class Tenants {
         job.task().ifPresent(task -> tasksOf.merge(task.arrayId(), 1, Integer::sum));
     }
 
+    /// Queues may borrow more now.
+    public void policyChanged() {
+        stopping();
+    }
+
     /// A gang was told to stop: for quotas, though not for limits, it has given back already.
     void stopping() {
         if (anyQuota()) {

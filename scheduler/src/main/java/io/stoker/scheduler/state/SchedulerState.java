@@ -23,6 +23,7 @@ import io.stoker.scheduler.queue.PlainLine;
 import io.stoker.scheduler.queue.RankedLine;
 import io.stoker.scheduler.quota.SharePoints;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.rule.RuleContext;
@@ -75,7 +76,15 @@ public record SchedulerState(
     public Rules rules(PolicySpec policy, int featureLevel, PromisedPlaces slots, long now) {
         boolean preempts = !policy.preemption().equals("off");
         return new Rules(
-                new RuleContext(free, running, windows, slots, preempts, featureLevel, now));
+                new RuleContext(
+                        free,
+                        running,
+                        windows,
+                        slots,
+                        preempts,
+                        policy.lendUnassigned(),
+                        featureLevel,
+                        now));
     }
 
     /// {@return a number that grows when a rule may answer otherwise for another cause than time or
@@ -87,6 +96,7 @@ public record SchedulerState(
     /// A queue was made or changed: its limits and weight hold from the next cycle on.
     public void define(QueueSpec queue) {
         setNodes(queue.name(), queue.admission().nodes());
+        setOwned(queue.name(), queue.owns());
         long tiers = running.tenants().tiersVersion();
         running.tenants().define(queue);
         followTiers(tiers);
@@ -112,8 +122,21 @@ public record SchedulerState(
         }
     }
 
+    private void setOwned(String queue, String hosts) {
+        if (!running.tenants().spec(queue).owns().equals(hosts)) {
+            owners().set(queue, hosts);
+            pending.memory().forget();
+            free.stir();
+        }
+    }
+
+    public NodeOwners owners() {
+        return windows.selections().owners();
+    }
+
     /// Other policies hold from now on.
     public void setPolicy(PolicySpec policy) {
+        running.tenants().policyChanged();
         running.tenants().halfLife(policy.usageHalfLifeMillis());
         running.tenants().users().setPolicy(policy, running);
         pending.setPolicy(policy);
@@ -160,6 +183,7 @@ public record SchedulerState(
     /// A queue without jobs is no more.
     public void forget(String queue) {
         setNodes(queue, "");
+        setOwned(queue, "");
         long tiers = running.tenants().tiersVersion();
         running.tenants().forget(queue);
         followTiers(tiers);

@@ -29,6 +29,9 @@ final class QueueText {
                                 queue.metadata().name(),
                                 spec.paused() ? "paused" : "open",
                                 spec.weight()));
+        if (spec.owns() != null && !spec.owns().equals("none")) {
+            lines.add("  owns     " + spec.owns());
+        }
         if (spec.tier() > 0) {
             lines.add("  tier     " + spec.tier());
         }

@@ -258,6 +258,7 @@ final class DecisionShape {
         String winner = Names.job(views, eviction.forJobId());
         return switch (eviction.why()) {
             case IDLE -> "%s is stopped: its GPUs are idle, and %s waits".formatted(job, winner);
+            case OWNER -> "%s is stopped: the queue of %s owns its node".formatted(job, winner);
             case PREEMPTION -> "%s is stopped to make room for %s".formatted(job, winner);
             case RECLAIM ->
                     "%s is stopped: the queue of %s reclaims its share".formatted(job, winner);

@@ -8,12 +8,15 @@ import io.stoker.api.explain.Why;
 import io.stoker.control.advice.Advice;
 import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.AttemptImage;
+import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.cost.BetterHours;
 import io.stoker.scheduler.explain.Standing;
+import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.job.Reasons;
@@ -26,6 +29,7 @@ import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Why a job waits, or where it stands.
 public final class WhyShape {
@@ -59,6 +63,7 @@ public final class WhyShape {
                 waits ? all.getFirst() : null,
                 all,
                 (waits ? summary(primary, all.getFirst().message()) + refusal(job) : summary(job))
+                        + guestNote(job)
                         + SilentNodes.note(job, views, now)
                         + SlowWorkerNote.of(job, views, now),
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
@@ -95,6 +100,24 @@ public final class WhyShape {
                 .filter(more -> !more.code().equals(primary.code()))
                 .forEach(more -> all.add(AdviceShape.reason(more)));
         return all;
+    }
+
+    private String guestNote(JobImage job) {
+        if (job.liveAttempt().isEmpty() || !job.spec().preemption().preemptible()) {
+            return "";
+        }
+        Set<String> nodes = new JobShape(views, now).nodeNames(job);
+        for (QueueSpec queue : views.queues()) {
+            if (!queue.owns().isEmpty() && !NodeOwners.includes(queue.name(), job.spec().queue())) {
+                List<String> owned = new ArrayList<>(HostList.names(queue.owns()));
+                owned.retainAll(nodes);
+                if (!owned.isEmpty()) {
+                    return "; queue %s owns %s, and this job is preempted when that queue needs it"
+                            .formatted(queue.name(), HostList.of(owned));
+                }
+            }
+        }
+        return "";
     }
 
     /// A time limit helps only before a window begins.

@@ -76,6 +76,7 @@ public final class PolicyRoutes implements ResourceApi {
                         PolicySpec.HEALTH_MODES,
                         PolicySpec.RECOVERY_MODES,
                         List.of("off", "on"),
+                        List.of("off", "on"),
                         List.of("off", "on")));
     }
 

@@ -366,6 +366,7 @@ public final class Experiments {
         names.put("defragment", defragment(fields));
         names.put("userShare", fields.truth("userShare").orElse(false).toString());
         names.put("probation", fields.truth("probation").orElse(false).toString());
+        names.put("lendUnassigned", fields.truth("lendUnassigned").orElse(false).toString());
         names.put("health", health(fields));
         names.put("recovery", recovery(fields));
         names.put("weights", weights(fields, folder));

@@ -29,6 +29,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "defragment",
                     "health",
                     "probation",
+                    "lendUnassigned",
                     "recovery",
                     "retries",
                     "checkpoint",

@@ -1,0 +1,232 @@
+package io.stoker.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Cause;
+import io.stoker.model.ChangeSettings;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.PolicySpecBuilder;
+import io.stoker.model.PreemptionRules;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueSpecBuilder;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Two teams with a quota of 4 on the nodes n1 and n2, and `robotics`, which owns n0.
+class OwnedNodesTest {
+
+    private static final long MINUTE = 60_000;
+
+    private final Theatre t = new Theatre();
+
+    OwnedNodesTest() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        List.of("n0", "n1", "n2").forEach(name -> t.joinReal(name, 4, 0));
+        put(new QueueSpec("a", false).withQuota(4_000));
+        put(new QueueSpec("b", false).withQuota(4_000));
+        put(owner("robotics", "n0"));
+        policy(PolicySpec.NEW_CLUSTER);
+    }
+
+    private static QueueSpec owner(String name, String nodes) {
+        return QueueSpecBuilder.builder(new QueueSpec(name, false)).owns(nodes).build();
+    }
+
+    private void put(QueueSpec queue) {
+        assertThat(t.ask(new Command.PutQueue(t.now, queue, "ada")))
+                .isInstanceOf(Outcome.Done.class);
+    }
+
+    private void policy(PolicySpec policy) {
+        t.ask(new Command.SetPolicy(t.now, policy, "ada"));
+    }
+
+    private static JobSpec job(String queue, int gpus) {
+        return JobSpec.builder("j").queue(queue).worker(WorkerRequest.gpus(gpus)).build();
+    }
+
+    private static JobSpec with(JobSpec job, boolean preemptible, long minRunMillis) {
+        return job.toBuilder().preemption(new PreemptionRules(preemptible, minRunMillis)).build();
+    }
+
+    private long run(JobSpec job) {
+        long id = t.submit(job);
+        t.startAll(id);
+        return id;
+    }
+
+    private List<Integer> nodes(long id) {
+        return t.state().jobs().get(id).liveAttempt().workers().stream()
+                .map(one -> one.allocation().nodeId())
+                .sorted()
+                .toList();
+    }
+
+    private String reason(long id) {
+        return t.state().pending().reasonFor(id).orElseThrow().message();
+    }
+
+    private void leave(long id) {
+        t.exit(id, 0, new WorkerExit(143, Cause.PREEMPTED, ""));
+    }
+
+    @Test
+    void guestsTakeOwnedNodesLastAndOwnersFirst() {
+        assertThat(nodes(run(job("a", 1)))).doesNotContain(0);
+        assertThat(nodes(run(job("robotics", 1)))).containsExactly(0);
+        assertThat(nodes(run(job("b", 3)))).doesNotContain(0);
+        assertThat(nodes(run(job("a", 4)))).doesNotContain(0);
+        assertThat(nodes(run(job("b", 2)))).containsExactly(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "off,none,false",
+        "off,easy,false",
+        "priority,easy,false",
+        "priority,conservative,false",
+        "tier,none,true"
+    })
+    void anOwnerGetsItsNodeBackWhateverProtectsTheGuest(
+            String preemption, String backfill, boolean strict) {
+        policy(
+                PolicySpecBuilder.builder(PolicySpec.NEW_CLUSTER)
+                        .preemption(preemption)
+                        .backfill(backfill)
+                        .strict(strict)
+                        .build());
+        put(QueueSpecBuilder.builder(new QueueSpec("a", false).withQuota(8_000)).tier(9).build());
+        put(
+                QueueSpecBuilder.builder(owner("robotics", "n0"))
+                        .quotaGpuMilli(1_000)
+                        .borrowGpuMilli(0)
+                        .build());
+        run(job("b", 4));
+        run(job("a", 4));
+        long guest = run(with(job("a", 4).withPriority(1_000), true, 50 * MINUTE));
+        long first = t.submit(job("a", 4).withPriority(1_000));
+        t.pass(20 * MINUTE);
+
+        long owner = t.submit(with(job("robotics", 4), false, 0));
+        assertThat(t.stateOf(guest)).isEqualTo(JobState.PENDING);
+        leave(guest);
+
+        assertThat(nodes(owner)).containsExactly(0);
+        assertThat(t.stateOf(first)).isEqualTo(JobState.PENDING);
+    }
+
+    @Test
+    void noGuestIsStoppedWhileACommonNodeIsFreeNorMoreThanNeeded() {
+        long common = run(job("a", 4));
+        run(job("b", 4));
+        long old = run(job("a", 2));
+        long young = run(job("a", 2));
+        t.exit(common, 0, new WorkerExit(0, Cause.SUCCESS, ""));
+
+        assertThat(nodes(run(job("robotics", 4)))).doesNotContain(0);
+        t.submit(job("robotics", 1));
+
+        assertThat(t.stateOf(old)).isEqualTo(JobState.RUNNING);
+        assertThat(t.stateOf(young)).isEqualTo(JobState.PENDING);
+    }
+
+    @Test
+    void aGangTakesItsOwnNodeTogetherWithAFreeCommonOne() {
+        long common = run(job("a", 4));
+        run(job("b", 4));
+        long guest = run(job("a", 4));
+        t.exit(common, 0, new WorkerExit(0, Cause.SUCCESS, ""));
+
+        put(new QueueSpec("robotics/arm", false));
+        long gang = t.submit(job("robotics/arm", 4).toBuilder().workers(2).build());
+        leave(guest);
+
+        assertThat(nodes(gang)).hasSize(2).contains(0);
+    }
+
+    @Test
+    void nobodyPreemptsAnOwnerOnItsNode() {
+        policy(PolicySpec.NEW_CLUSTER.withPreemption("priority"));
+        put(QueueSpecBuilder.builder(new QueueSpec("a", false).withQuota(8_000)).tier(9).build());
+        long owner = run(job("robotics", 4).withPriority(0));
+        run(job("b", 4));
+        run(job("a", 4));
+
+        t.submit(job("a", 4).withPriority(1_000));
+        t.pass(MINUTE);
+
+        assertThat(t.stateOf(owner)).isEqualTo(JobState.RUNNING);
+    }
+
+    @Test
+    void aJobThatCannotBePreemptedWaitsAndIsToldWhyUntilTheNodeIsCommon() {
+        run(job("a", 4));
+        run(job("b", 4));
+        long waits = t.submit(with(job("a", 1), false, 0));
+        assertThat(reason(waits)).contains("nodes that queue robotics owns");
+
+        put(owner("robotics", ""));
+
+        assertThat(nodes(waits)).containsExactly(0);
+    }
+
+    @Test
+    void aNodeHasOneOwner() {
+        assertThat(t.refusal(new Command.PutQueue(t.now, owner("a", "n[0-1]"), "ada")).message())
+                .contains("n0", "queue robotics owns");
+    }
+
+    @Test
+    void gpusThatNoQuotaCoversAreLentOrNamed() {
+        put(owner("robotics", ""));
+        policy(PolicySpec.NEW_CLUSTER.withLendUnassigned(false));
+        run(job("a", 4));
+        run(job("a", 4));
+        long third = t.submit(job("a", 4));
+        assertThat(reason(third))
+                .contains(
+                        "the quotas cover 4 GPUs fewer than the cluster has", "lendUnassigned=on");
+
+        policy(PolicySpec.NEW_CLUSTER);
+        assertThat(t.stateOf(third)).isEqualTo(JobState.SCHEDULED);
+
+        long fourth = t.submit(job("a", 4));
+        t.joinReal("n3", 4, 0);
+        assertThat(nodes(fourth)).containsExactly(3);
+    }
+
+    @Test
+    void lendingUnassignedGpusTakesNoneThatAQueueKeeps() {
+        put(owner("robotics", ""));
+        put(new QueueSpec("b", false).withQuota(4_000).toBuilder().lendGpuMilli(0).build());
+        run(job("default", 4));
+        run(job("a", 4));
+
+        assertThat(t.stateOf(t.submit(job("a", 4)))).isEqualTo(JobState.PENDING);
+        assertThat(t.stateOf(t.submit(job("b", 4)))).isEqualTo(JobState.SCHEDULED);
+    }
+
+    @Test
+    void aQuotaIsRemovedWhileJobsRun() {
+        run(job("a", 4));
+
+        t.ask(
+                new ChangeSettings(
+                        t.now,
+                        ChangeSettings.Kind.QUEUE,
+                        "a",
+                        Map.of("quotaGpuMilli", "0"),
+                        "ada"));
+
+        assertThat(t.state().queues().get("a").hasQuota()).isFalse();
+    }
+}

@@ -1,0 +1,268 @@
+package io.stoker.scheduler;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.Eviction;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.feature.PodJob;
+import io.stoker.scheduler.job.GangOrder;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.IdleFit;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Lane;
+import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.NodeOwners;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.RunningJobs;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// Gives owners their nodes before any job has its turn, so that no order, reserved start, quota or
+/// minimum run time is in their way. One instance serves one cycle.
+///
+/// An owner's job takes free room on its own nodes, else free room on common ones in its turn, and
+/// else stops guests. Among one owner's jobs, the order of the queue holds.
+final class OwnedNodesPass {
+
+    /// Kinds of jobs that are tried for each owner.
+    private static final int MAX_SHAPES = 64;
+
+    /// How long a job may wait for its turn at free common nodes, which would stop nobody.
+    private static final long TURN_MILLIS = 1_000;
+
+    private final Cycle cycle;
+    private final NodeOwners owners;
+    private final List<Eviction> evictions = new ArrayList<>(0);
+    private long againAt;
+
+    OwnedNodesPass(Cycle cycle) {
+        this.cycle = cycle;
+        this.owners = cycle.state.owners();
+    }
+
+    List<Eviction> evictions() {
+        return evictions;
+    }
+
+    /// {@return when to plan again although nothing changes; 0 for never}
+    long againAt() {
+        return againAt;
+    }
+
+    void run() {
+        if (owners.isEmpty()) {
+            return;
+        }
+        for (Realm realm : Realm.values()) {
+            if (cycle.queue.waitsIn(realm)) {
+                shapesByOwner(realm).forEach(this::serve);
+            }
+        }
+    }
+
+    /// {@return the first shapes of the queues that have the same own nodes, each list in order}
+    private Collection<List<Shape>> shapesByOwner(Realm realm) {
+        Map<BitSet, List<Shape>> found = new LinkedHashMap<>();
+        for (Lane lane : cycle.queue.lanes().of(realm, cycle.queue.shapes())) {
+            BitSet own = owners.nodesOf(lane.queue());
+            int taken = 0;
+            for (int at = 0;
+                    !own.isEmpty() && at < lane.end() && taken++ < MAX_SHAPES;
+                    at = lane.next(at)) {
+                found.computeIfAbsent(own, _ -> new ArrayList<>()).add(lane.at(at));
+            }
+        }
+        found.values().forEach(shapes -> shapes.sort((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1));
+        return found.values();
+    }
+
+    private void serve(List<Shape> shapes) {
+        for (Shape shape : shapes.subList(0, Math.min(MAX_SHAPES, shapes.size()))) {
+            Optional<QueuedJob> left = Optional.empty();
+            // The walks begin at the first job again, and pass those that are settled.
+            while (left.isEmpty() && !shape.placed().atEnd() && !cycle.isFull()) {
+                QueuedJob job = shape.head();
+                if (cycle.settled.contains(job.job().jobId()) || settles(job)) {
+                    shape.placed().step();
+                } else {
+                    left = Optional.of(job);
+                }
+            }
+            boolean protects = left.filter(this::mayNotBePassed).isPresent();
+            shape.placed().reset();
+            if (protects) {
+                return;
+            }
+        }
+    }
+
+    /// Later jobs are then left to their turns, where [Protection] holds.
+    private boolean mayNotBePassed(QueuedJob job) {
+        long afterMillis = cycle.policy.reserveAfterMillis();
+        return (cycle.policy.strict()
+                        || afterMillis > 0 && cycle.now - job.job().queuedAt() >= afterMillis)
+                && isAdmitted(job)
+                && fitsOwnNodesWhenIdle(job);
+    }
+
+    private boolean fitsOwnNodesWhenIdle(QueuedJob job) {
+        Run run = Run.start(job.job(), cycle.now);
+        Shape.Key gang = cycle.sizes.leastOf(job.shape().key().at(job.job(), cycle.now));
+        return !IdleFit.nodes(cycle.free.idle(), cycle.rules, job.shape(), gang, ownOnly(run))
+                .isEmpty();
+    }
+
+    private boolean isAdmitted(QueuedJob job) {
+        return cycle.isCandidate(job.job())
+                && cycle.rules
+                        .refusesOnOwnNodes(cycle.sizes.smallest(job.job(), job.shape().key()))
+                        .isEmpty();
+    }
+
+    /// {@return whether the job has started, or has a claim}
+    private boolean settles(QueuedJob job) {
+        if (!isAdmitted(job)) {
+            return false;
+        }
+        long before = cycle.work();
+        Run run = Run.start(job.job(), cycle.now);
+        List<Allocation> workers = cycle.view.search(ownOnly(run), () -> place(job));
+        if (!workers.isEmpty()) {
+            cycle.start(job.job(), workers);
+            cycle.countStart(Cycle.TURN_WORK + cycle.work() - before);
+        } else if (awaitsTurn(job, run)
+                || PodJob.neverPreempts(run.spec())
+                || cycle.spent() > Cycle.BUDGET / 2) {
+            return false;
+        } else {
+            Run claim = Run.claim(job.job(), cycle.now, cycle.state.running().longestGraceMillis());
+            workers = claim(job, ownOnly(claim));
+            if (workers.isEmpty()) {
+                return false;
+            }
+            cycle.rules.count(claim.withPlaces(workers.size()));
+            cycle.countClaim(cycle.work() - before);
+        }
+        cycle.settled.add(job.job().jobId());
+        return true;
+    }
+
+    private boolean awaitsTurn(QueuedJob job, Run run) {
+        long untilAt = job.job().waitsSince() + TURN_MILLIS;
+        if (cycle.now >= untilAt || cycle.sizes.refuses(job).isPresent()) {
+            return false;
+        }
+        int mark = cycle.free.mark();
+        boolean fits = !cycle.view.search(run, () -> place(job)).isEmpty();
+        cycle.free.rollback(mark);
+        againAt = fits && (againAt == 0 || untilAt < againAt) ? untilAt : againAt;
+        return fits;
+    }
+
+    /// Stops guests for a gang that needs free common nodes beside its own, in that gang's turn.
+    ///
+    /// @return the claimed place, or none
+    List<Allocation> claimWithCommonNodes(QueuedJob job, Run claim) {
+        return cycle.sizes.refuses(job).isEmpty() && cycle.shrink.shrunk().isEmpty()
+                ? claim(job, cycle.rules.exclusions(claim))
+                : List.of();
+    }
+
+    private List<Allocation> claim(QueuedJob job, Exclusions excluded) {
+        String queue = job.job().spec().queue();
+        List<RunningGang> guests = guests(queue);
+        if (guests.isEmpty()
+                && cycle.claimed.victims().isEmpty()
+                && cycle.state.running().stopping().isEmpty()) {
+            return List.of();
+        }
+        var search = new GuestSearch(cycle.free, () -> place(job));
+        Optional<GuestSearch.Found> found =
+                cycle.claimed.later(() -> cycle.view.search(excluded, () -> search.among(guests)));
+        cycle.count(search.steps() + cycle.claimed.steps());
+        if (found.isEmpty()) {
+            return List.of();
+        }
+        long jobId = job.job().jobId();
+        for (RunningGang guest : found.get().victims()) {
+            evictions.add(new Eviction(guest.jobId(), guest.epoch(), Eviction.Why.OWNER, jobId));
+            cycle.preemption.ifPresent(by -> by.stoppedForOwner(guest));
+            cycle.claimed.stops(guest);
+        }
+        List<Allocation> place = found.get().place();
+        cycle.claims.add(new GangPlacement(jobId, place));
+        cycle.claimed.keep(place, job.job().spec().topology());
+        cycle.claimed.reservePower();
+        return place;
+    }
+
+    /// Jobs that cannot be preempted were there before the node had an owner, and run to their end.
+    private List<RunningGang> guests(String queue) {
+        RunningJobs running = cycle.state.running();
+        Set<RunningGang> found = new TreeSet<>(GangOrder.FIRST_TO_GIVE);
+        owners.nodesOf(queue).stream()
+                .forEach(node -> {
+                    cycle.count(1);
+                    for (RunningJobs.Holding holding : running.on(node)) {
+                        RunningGang gang = holding.gang();
+                        JobSpec spec = gang.job().spec();
+                        if (owners.foreignTo(spec.queue()).get(node)
+                                && gang.live()
+                                && gang.leaving().isEmpty()
+                                && spec.reservation().isEmpty()
+                                && running.tenants().isPreemptible(spec)) {
+                            found.add(gang);
+                        }
+                    }
+                });
+        cycle.claimed.victims().forEach(found::remove);
+        return List.copyOf(found);
+    }
+
+    /// Tries a job's own nodes first, then the common ones, and other queues' nodes last. What the
+    /// search takes stays taken.
+    Placer.Outcome placeByOwnership(Run run, Exclusions excluded, Supplier<Placer.Outcome> search) {
+        if (!owners.isEmpty()) {
+            String queue = run.spec().queue();
+            List<Supplier<Exclusions>> preferred = new ArrayList<>();
+            if (!owners.nodesOf(queue).isEmpty()) {
+                preferred.add(() -> ownOnly(run));
+            }
+            if (!owners.foreignTo(queue).isEmpty()) {
+                preferred.add(() -> cycle.rules.exclusionsAnd(run, owners.foreignTo(queue)));
+            }
+            for (Supplier<Exclusions> narrower : preferred) {
+                Placer.Outcome outcome = cycle.view.search(narrower.get(), search);
+                if (!outcome.workers().isEmpty()) {
+                    return outcome;
+                }
+            }
+        }
+        return cycle.view.search(excluded, search);
+    }
+
+    private Exclusions ownOnly(Run run) {
+        var others = new BitSet();
+        others.set(0, cycle.free.nodeLimit());
+        others.andNot(owners.nodesOf(run.spec().queue()));
+        return cycle.rules.exclusionsAnd(run, others);
+    }
+
+    private List<Allocation> place(QueuedJob job) {
+        Shape.Key gang = job.shape().key().at(job.job(), cycle.now);
+        return cycle.sizes
+                .place(job, gang, cycle.free.target(gang.realm(), gang.worker().gpus()))
+                .workers();
+    }
+}

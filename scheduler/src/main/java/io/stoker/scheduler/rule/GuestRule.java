@@ -1,0 +1,47 @@
+package io.stoker.scheduler.rule;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.scheduler.reservation.NodeOwners;
+import io.stoker.scheduler.running.Tenants;
+
+/// A guest takes only free room on another queue's node, and only if it can be preempted. So nobody
+/// is stopped there for a guest, and no gang grows there, which the owner would then stop whole.
+///
+/// A reservation goes before ownership. [BorrowRule#scope] tells the jobs apart that this does.
+record GuestRule(RuleContext context) implements Rule {
+
+    @Override
+    public boolean restrictsPlaces() {
+        return true;
+    }
+
+    @Override
+    public void exclude(Run run, Exclusions out) {
+        JobSpec job = run.spec();
+        boolean yields = !context.tenants().protects(job) && !Tenants.isSlowToStop(job);
+        if (job.reservation().isPresent() || yields && run.kind() == Run.Kind.START) {
+            return;
+        }
+        context.owners()
+                .byOwner()
+                .forEach((owner, nodes) -> {
+                    if (!NodeOwners.includes(owner, job.queue())) {
+                        out.nodes(nodes, new OwnedNodes(owner));
+                    }
+                });
+    }
+
+    record OwnedNodes(String owner) implements PendingReason.Further {
+        @Override
+        public String code() {
+            return "OwnedNodes";
+        }
+
+        @Override
+        public String message() {
+            return "there is room only on nodes that queue %s owns; other queues' jobs start there only if they can be preempted, with minRun and grace together under 1h"
+                    .formatted(owner);
+        }
+    }
+}
