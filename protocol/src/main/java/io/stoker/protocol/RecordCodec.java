@@ -253,6 +253,7 @@ final class RecordCodec {
                 record.getLostAfterMillis(),
                 record.getPrivateShm(),
                 false,
+                false,
                 false);
     }
 
