@@ -106,6 +106,15 @@ groups:
           runbook: docs/operate/alerts.md#stokermembersrefused
   - name: stoker-nodes-alerts
     rules:
+      - alert: StokerNodeLost
+        expr: |
+          sum by (pool) (stoker_nodes{state="lost"} and on (instance) stoker_leader == 1) > 0
+          unless on (pool) ALERTS{alertname="StokerNodesLost"}
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} of the {{ $labels.pool }} nodes are lost"
+          runbook: docs/operate/alerts.md#stokernodelost
       - alert: StokerNodesLost
         expr: |
           sum by (pool) (stoker_nodes{state="lost"} and on (instance) stoker_leader == 1)

@@ -115,11 +115,20 @@ tests:
     promql_expr_test:
       - {eval_time: 15m, expr: *firing, exp_samples: []}
       - {eval_time: 30m, expr: *firing, exp_samples: [{labels: '{alertname="StokerMembersRefused"}', value: 1}]}
+  - name: StokerNodeLost
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_nodes{pool="real",state="lost",instance="c1"}', values: 0x10 1x20}
+      - {series: 'stoker_nodes{pool="real",state="up",instance="c1"}', values: 20x10 19x20}
+    promql_expr_test:
+      - {eval_time: 18m, expr: *firing, exp_samples: []}
+      - {eval_time: 23m, expr: *firing, exp_samples: [{labels: '{alertname="StokerNodeLost"}', value: 1}]}
   - name: StokerNodesLost
     interval: 1m
     input_series:
       - {series: 'stoker_leader{instance="c1"}', values: 1x200}
-      - {series: 'stoker_nodes{pool="real",state="lost",instance="c1"}', values: 1x10 5x20}
+      - {series: 'stoker_nodes{pool="real",state="lost",instance="c1"}', values: 0x5 1x4 5x20}
       - {series: 'stoker_nodes{pool="real",state="up",instance="c1"}', values: 19x10 15x20}
     promql_expr_test:
       - {eval_time: 10m, expr: *firing, exp_samples: []}

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /// How long jobs really ran, as far as the journalled state still knows ([Limits] bounds it), and
 /// what that says about the run time of another job.
@@ -21,10 +22,15 @@ import java.util.Map;
 /// way (assumed), or a time limit of which any part is used alike. A job that declares nothing
 /// draws the *run times* of the same groups, and at last of all ended jobs.
 ///
-/// A running job draws among the times it has not passed yet. One past all that its declared time
-/// lets expect runs another tenth of what it ran so far at most (assumed). Where nothing is
-/// declared, a run that is longer than all known ones is as likely as each of those; half of such
-/// runs last twice as long as the longest known, a quarter four times. Limits cut every run.
+/// A *trial* is a run of under a minute that used less than a tenth of its declared time. Trials
+/// speak fully only for jobs with the same name, size and declared time. In the wider groups each
+/// kind of trial counts once, and a group needs enough other runs to be used at all.
+///
+/// A running job draws among the times it has not passed yet; one past all known ones draws from
+/// what it declares. One past that too runs another tenth of what it ran so far at most (assumed).
+/// Where nothing is declared, a run that is longer than all known ones is as likely as each of
+/// those; half of such runs last twice as long as the longest known, a quarter four times. Limits
+/// cut every run.
 ///
 /// Worked example: ana's last three jobs `train` declared 100 s and ran 50, 60 and 70 s. Her next
 /// one declares 200 s: it draws 100, 120 or 140 s. Once it has run for 110 s, 120 or 140 s.
@@ -47,14 +53,29 @@ public final class RunTimeHistory {
     /// No run is taken to be a thousand times as long as one that is known.
     private static final double LEAST_CHANCE = 0.001;
 
-    private record Group(String user, String queue, String name) {}
+    private static final long TRIAL_MILLIS = 60_000;
+    private static final double TRIAL_RATIO = 0.1;
 
-    private static final Group ALL = new Group("", "", "");
+    /// @param declared and `gpuMilli` are -1 for any
+    private record Group(String user, String queue, String name, long declared, long gpuMilli) {}
+
+    private static final Group ALL = new Group("", "", "", -1, -1);
 
     /// Sorted ratios and run times of one group.
     private static final class Known {
         private final List<Double> ratios = new ArrayList<>();
         private final List<Double> millis = new ArrayList<>();
+        private int trials;
+        private int declaredTrials;
+
+        void add(long ranMillis, long declared, boolean trial) {
+            millis.add((double) ranMillis);
+            trials += trial ? 1 : 0;
+            if (declared > 0) {
+                ratios.add(ranMillis / (double) declared);
+                declaredTrials += trial ? 1 : 0;
+            }
+        }
 
         void sort() {
             Collections.sort(ratios);
@@ -106,21 +127,31 @@ public final class RunTimeHistory {
             return;
         }
         long declared = spec.time().estimateMillis();
-        for (Group group : List.of(ofName(spec), ofUser(spec), ALL)) {
-            Known known = groups.computeIfAbsent(group, _ -> new Known());
-            known.millis.add((double) ranMillis);
-            if (declared > 0) {
-                known.ratios.add(ranMillis / (double) declared);
-            }
+        boolean trial =
+                ranMillis < TRIAL_MILLIS && (declared == 0 || ranMillis < TRIAL_RATIO * declared);
+        Known alike = groups.computeIfAbsent(ofKind(spec), _ -> new Known());
+        boolean repeated = trial && alike.trials > 0;
+        alike.add(ranMillis, declared, trial);
+        for (Group group : repeated ? List.<Group>of() : List.of(ofName(spec), ofUser(spec), ALL)) {
+            groups.computeIfAbsent(group, _ -> new Known()).add(ranMillis, declared, trial);
         }
     }
 
+    private static Group ofKind(JobSpec spec) {
+        return new Group(
+                spec.user(),
+                spec.queue(),
+                spec.name(),
+                spec.time().estimateMillis(),
+                spec.totalGpuMilli());
+    }
+
     private static Group ofName(JobSpec spec) {
-        return new Group(spec.user(), spec.queue(), spec.name());
+        return new Group(spec.user(), spec.queue(), spec.name(), -1, -1);
     }
 
     private static Group ofUser(JobSpec spec) {
-        return new Group(spec.user(), spec.queue(), "");
+        return new Group(spec.user(), spec.queue(), "", -1, -1);
     }
 
     /// One drawn run time.
@@ -133,13 +164,18 @@ public final class RunTimeHistory {
     /// @param elapsedMillis how long it has run already: the result is longer
     Drawn draw(JobSpec spec, long elapsedMillis, Draws draws) {
         long declared = spec.time().estimateMillis();
-        List<Double> own = values(ofName(spec), declared > 0);
-        if (own.size() >= LEAST_OF_NAME) {
-            return among(own, declared, elapsedMillis, RunTimeBasis.NAME_HISTORY, draws);
-        }
-        List<Double> users = values(ofUser(spec), declared > 0);
-        if (users.size() >= LEAST_OF_USER) {
-            return among(users, declared, elapsedMillis, RunTimeBasis.USER_HISTORY, draws);
+        List<Double> own = ofSameName(spec);
+        List<Double> known =
+                own.isEmpty() ? values(ofUser(spec), declared > 0, LEAST_OF_USER) : own;
+        RunTimeBasis basis = own.isEmpty() ? RunTimeBasis.USER_HISTORY : RunTimeBasis.NAME_HISTORY;
+        if (!known.isEmpty()) {
+            if (declared == 0) {
+                return pickUndeclared(known, elapsedMillis, basis, draws);
+            }
+            OptionalLong picked = pick(known, declared, elapsedMillis, draws);
+            if (picked.isPresent()) {
+                return new Drawn(picked.getAsLong(), basis);
+            }
         }
         if (spec.time().expectedMillis() > 0) {
             double least = declared / SPREAD;
@@ -152,22 +188,31 @@ public final class RunTimeHistory {
         if (declared > 0) {
             return flat(0, declared, elapsedMillis, RunTimeBasis.LIMIT, draws);
         }
-        List<Double> all = values(ALL, false);
-        return all.size() >= LEAST_OF_ALL
+        List<Double> all = values(ALL, false, LEAST_OF_ALL);
+        return !all.isEmpty()
                 ? pickUndeclared(all, elapsedMillis, RunTimeBasis.CLUSTER_HISTORY, draws)
                 : new Drawn(FOREVER, RunTimeBasis.UNKNOWN);
     }
 
-    private static Drawn among(
-            List<Double> known, long declared, long elapsed, RunTimeBasis basis, Draws draws) {
-        return declared > 0
-                ? pick(known, declared, elapsed, basis, draws)
-                : pickUndeclared(known, elapsed, basis, draws);
+    private List<Double> ofSameName(JobSpec spec) {
+        boolean ratios = spec.time().estimateMillis() > 0;
+        if (groups.get(ofKind(spec)) instanceof Known alike
+                && alike.trials > 0
+                && alike.millis.size() >= LEAST_OF_NAME) {
+            return ratios ? alike.ratios : alike.millis;
+        }
+        return values(ofName(spec), ratios, LEAST_OF_NAME);
     }
 
-    private List<Double> values(Group group, boolean ratios) {
-        Known known = groups.get(group);
-        return known == null ? List.of() : ratios ? known.ratios : known.millis;
+    /// {@return a group's values; none unless so many of them are no trials}
+    private List<Double> values(Group group, boolean ratios, int minRuns) {
+        if (!(groups.get(group) instanceof Known known)) {
+            return List.of();
+        }
+        List<Double> values = ratios ? known.ratios : known.millis;
+        return values.size() - (ratios ? known.declaredTrials : known.trials) >= minRuns
+                ? values
+                : List.of();
     }
 
     /// Ended jobs alone would say too little: the longest runs are those that have not ended yet.
@@ -192,14 +237,19 @@ public final class RunTimeHistory {
         return first;
     }
 
-    private static Drawn pick(
-            List<Double> sorted, double unit, long elapsed, RunTimeBasis basis, Draws draws) {
+    /// {@return empty for a run that is longer than all known ones} Where those are all trials,
+    /// that is as likely as each of them.
+    private static OptionalLong pick(List<Double> sorted, double unit, long elapsed, Draws draws) {
         int first = firstAbove(sorted, elapsed / unit);
-        if (first == sorted.size()) {
-            return overdue(elapsed, basis, draws);
-        }
-        double drawn = sorted.get(first + draws.below(sorted.size() - first)) * unit;
-        return new Drawn(Math.max(elapsed + 1, Math.round(drawn)), basis);
+        boolean onlyTrials =
+                sorted.getLast() < TRIAL_RATIO && sorted.getLast() * unit < TRIAL_MILLIS;
+        int drawn =
+                first == sorted.size()
+                        ? first
+                        : first + draws.below(sorted.size() - first + (onlyTrials ? 1 : 0));
+        return drawn == sorted.size()
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(elapsed + 1, Math.round(sorted.get(drawn) * unit)));
     }
 
     private static Drawn flat(

@@ -15,8 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ForecastTest {
+
+    private static final long HOUR = 3_600_000;
 
     private final Theatre theatre = new Theatre();
 
@@ -45,6 +49,41 @@ class ForecastTest {
                 .isEqualTo(
                         "40 simulations; run times: 1 job from ended jobs of the same user, queue and name;"
                                 + " later jobs and failures are not included");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"smoke,5", "smoke%d,20", "train,5"})
+    void trialsDoNotShortenALongRunToSeconds(String name, int trials) {
+        theatre.joinReal("n1", 1, 0);
+        for (int number = 0; number < trials; number++) {
+            runFor(JobSpec.named(name.formatted(number)).withTime(limit(8 * HOUR)), 2_000);
+        }
+        theatre.startAll(theatre.submit(JobSpec.named("train").withTime(limit(6 * HOUR))));
+
+        StartEstimate estimate = forecast().submitted(JobSpec.named("next"));
+
+        assertThat(estimate.p50At().orElseThrow()).isGreaterThan(theatre.now + HOUR);
+    }
+
+    @Test
+    void aRunThatHasOutlastedAllEarlierOnesMayReachItsLimit() {
+        theatre.joinReal("n1", 1, 0);
+        JobSpec job = JobSpec.named("train").withTime(limit(6 * HOUR));
+        for (int number = 0; number < 5; number++) {
+            runFor(job, 120_000);
+        }
+        theatre.startAll(theatre.submit(job));
+        theatre.pass(300_000);
+
+        assertThat(forecast().submitted(job).p50At().orElseThrow())
+                .isGreaterThan(theatre.now + HOUR);
+    }
+
+    private void runFor(JobSpec job, long millis) {
+        long id = theatre.submit(job);
+        theatre.startAll(id);
+        theatre.pass(millis);
+        theatre.exit(id, 0, WorkerExit.SUCCESS);
     }
 
     private static JobSpec train(long expectedMillis) {
