@@ -1,15 +1,17 @@
 #!/bin/bash
 # Upgrades a cluster of an earlier release to the archive, one daemon at a time, under running jobs.
-# usage: tests/system/upgrade.sh [COMMIT]      from each release without a commit
+# usage: tests/system/upgrade.sh [COMMIT | back]      from a release, or back to the previous one; else all of these
 # The builds of these releases are kept in STOKER_CACHE.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
 # piece: 0.4.0 120s shared e6b3e274
+# piece: back 480s shared back
 # piece: 0.3.0 180s shared c1322a97
 # piece: 0.2.0 120s shared fa66967b
 # piece: 0.1.0 120s shared c0a9fa77
 # needs: zip zip
 # needs: git git
 # needs: jq jq
+# needs: pgrep procps
 # needs: curl curl
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh
@@ -17,7 +19,12 @@ set -euo pipefail
 first_release=c0a9fa77
 releases=(e6b3e274 c1322a97 fa66967b "$first_release")
 builds=$STOKER_CACHE/releases
-(($# == 0)) || releases=("$@")
+previous_release=${releases[0]}
+case ${1:-} in
+  "") ;;
+  back) releases=("$previous_release") ;;
+  *) releases=("$@") previous_release="" ;;
+esac
 
 # Builds in place, because a build of 0.1.0 cannot be moved.
 build_release() (
@@ -34,6 +41,17 @@ build_release() (
   touch "$builds/$1/built"
 ) 9>"$builds/$1.lock"
 
+pack_release() (
+  flock 9
+  [[ ! -e $builds/$1/packed ]] || exit 0
+  home=$PWD
+  # shellcheck source=deploy/toolchain.sh
+  . deploy/toolchain.sh
+  provide_toolchain yes
+  STOKER_TRAIN=no "$builds/$1/stoker" package >/dev/null
+  touch "$builds/$1/packed"
+) 9>"$builds/$1.lock"
+
 mkdir -p "$builds"
 for i in "${!releases[@]}"; do
   commit=$(git rev-parse -q --verify "${releases[i]}^{commit}" 2>/dev/null) ||
@@ -41,9 +59,12 @@ for i in "${!releases[@]}"; do
   releases[i]=${commit:0:8}
   build_release "${releases[i]}"
 done
+[[ -z $previous_release ]] || pack_release "$previous_release"
 
 # shellcheck source=tests/system/package/suite.sh
 . tests/system/package/suite.sh
+# shellcheck source=tests/system/package/way-back.sh
+. tests/system/package/way-back.sh
 
 # Starts a gang with a worker on each node, which runs until the file `stop` exists.
 start_gang() {
@@ -146,8 +167,10 @@ previous_agents_obey_lost_after() {
 
 level=$(grep -oP 'int \w+ = \K\d+' model/src/main/java/io/stoker/model/FeatureLevel.java | sort -n | tail -n 1)
 unpack_archive
+[[ ${1:-} != back ]] || releases=()
 for release in "${releases[@]}"; do
   upgrade_from "$release"
   [[ $release != c1322a97 ]] || previous_agents_obey_lost_after "$release"
 done
+[[ -z $previous_release ]] || return_to "$previous_release"
 section "done"
