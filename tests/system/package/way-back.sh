@@ -8,14 +8,14 @@ install_archive() { tar -xzf "$1" -C "$work/opt" --strip-components=1; }
 
 # Starts a further controller, which joins if it has no directory.
 start_member() {
-  local words=(stoker controller) flag flags
+  local words=(stoker controller --name "$1") flag flags
   if [[ ! -v addresses[$1] ]]; then
     for flag in http raft agents; do next_port && addresses[$1]+=" --$flag=127.0.0.1:$port"; done
   fi
   read -r -a flags <<<"${addresses[$1]}"
   [[ -d $cluster/$1 ]] || read -r -a words < <(cli certs join --controller --name "$1" --address "127.0.0.1:$agents" 2>/dev/null)
   : >"$cluster/$1.out"
-  "${environment[@]}" "$stoker" "${words[@]:1}" --name "$1" --data-dir "$cluster/$1" "${flags[@]}" >"$cluster/$1.out" 2>&1 &
+  "${environment[@]}" "$stoker" "${words[@]:1}" --data-dir "$cluster/$1" "${flags[@]}" >"$cluster/$1.out" 2>&1 &
   pids[$1]=$!
   await "controller $1" grep -q 'Stoker is up' "$cluster/$1.out"
 }
