@@ -6,6 +6,7 @@ import io.stoker.api.RequeueRequest;
 import io.stoker.api.WaitHeaders;
 import io.stoker.api.array.TaskSummary;
 import io.stoker.api.cluster.ClusterEvent;
+import io.stoker.api.explain.LastError;
 import io.stoker.api.explain.Why;
 import io.stoker.api.job.CheckpointRequest;
 import io.stoker.api.job.DependenciesRequest;
@@ -167,6 +168,11 @@ public final class Jobs extends Resources<Job> {
     /// {@return one page of the job's log; its `cursor` leads to the next}
     public Reply<LogLines> lines(String id, Query query) {
         return collection().at(id).at("lines").with(query).get(LogLines.class);
+    }
+
+    /// {@return the last error in the log of the job's newest failed attempt}
+    public Reply<LastError> lastError(String id) {
+        return collection().at(id).at("last-error").get(LastError.class);
     }
 
     /// {@return the same page once it has lines or is complete, or earlier as with [#await]}

@@ -17,6 +17,7 @@ import io.stoker.api.health.ClusterHealth;
 import io.stoker.api.health.NodeHealth;
 import io.stoker.api.health.RackHealth;
 import io.stoker.api.history.UsageReport;
+import io.stoker.api.node.FreeGpus;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.policy.Policy;
 import io.stoker.api.pool.AutoscalerStatus;
@@ -166,6 +167,11 @@ public record StokerClient(ServerClient connection) {
 
     public Items<Gpu> gpus(Query filters, int max) {
         return api("gpus").with(filters).list(Gpu.class, max);
+    }
+
+    /// {@return the free GPUs of each type}
+    public Items<FreeGpus> freeGpus(Query filters) {
+        return api("free-gpus").with(filters).list(FreeGpus.class, Integer.MAX_VALUE);
     }
 
     public Reply<Cluster> cluster() {

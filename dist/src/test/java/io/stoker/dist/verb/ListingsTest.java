@@ -207,6 +207,23 @@ class ListingsTest {
     }
 
     @Test
+    void countsFreeGpusByType() {
+        server.on(
+                "GET /api/v1/free-gpus?maxNodes=8&limit=1000",
+                """
+                {"metadata":{},"items":[{"type":"H100","realm":"real","total":24,"free":4,"mostOnOneNode":2,
+                 "nodeCount":3,"nodes":[{"name":"n03","free":2,"owner":"robotics"},{"name":"n01","free":1}]}]}\
+                """);
+
+        assertThat(shell.run("gpus", "--free").out())
+                .isEqualTo(
+                        """
+                        TYPE  FREE  TOTAL  MOST-ON-A-NODE  NODES
+                        H100     4     24               2  n03 (2, owned by robotics), n01 (1) and 1 more
+                        """);
+    }
+
+    @Test
     void listsQueues() {
         server.on(
                 "GET /api/v1/queues?limit=1000",

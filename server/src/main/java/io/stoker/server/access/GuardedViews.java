@@ -226,6 +226,17 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public Map<String, String> nodeOwners() {
+        Identity who = caller.identity();
+        var owners = new HashMap<>(all.nodeOwners());
+        owners.replaceAll((_, owner) ->
+                who.uses(owner) || who.queues().stream().anyMatch(own -> Identity.holds(owner, own))
+                        ? owner
+                        : "another queue");
+        return owners;
+    }
+
+    @Override
     public String defaultQueue(String user) {
         // Only administrators submit for others, so nobody else can cause lookups of other names.
         Identity who = caller.identity();

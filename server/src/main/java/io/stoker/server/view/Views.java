@@ -12,6 +12,7 @@ import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
+import io.stoker.model.HostList;
 import io.stoker.model.InheritedSetting;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -44,6 +45,7 @@ import io.stoker.server.history.HistoryReader;
 import io.stoker.server.wait.Waiters;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,6 +151,15 @@ public interface Views {
 
     /// {@return all queues, by name}
     Collection<QueueSpec> queues();
+
+    /// {@return the queue that owns a node, by the node's name}
+    default Map<String, String> nodeOwners() {
+        Map<String, String> owners = new HashMap<>();
+        for (QueueSpec queue : queues()) {
+            HostList.names(queue.owns()).forEach(node -> owners.put(node, queue.name()));
+        }
+        return owners;
+    }
 
     /// {@return what a queue uses; empty when there is no such queue}
     Optional<QueueUse> queueUse(String queue);

@@ -215,6 +215,7 @@ final class ApiTour {
                 GET /api/v1/jobs/7/logs
                 GET /api/v1/jobs/1/lines
                 GET /api/v1/jobs/7/lines
+                GET /api/v1/jobs/1/last-error
                 GET /api/v1/jobs/1/log-changes => /reset /ended /items
                 GET /api/v1/services/none/log-changes
                 GET /api/v1/sbatch-waits/unknown
@@ -332,6 +333,7 @@ final class ApiTour {
                 GET /api/v1/nodes?realm=simulated => /metadata /items/0/status
                 GET /api/v1/nodes/0/gpus?limit=2
                 GET /api/v1/gpus?state=allocated&fields=node,index,jobs
+                GET /api/v1/free-gpus
                 GET /api/v1/nodes/s0/jobs?fields=metadata.task
                 GET /api/v1/nodes/0/events
                 GET /api/v1/topology

@@ -10,7 +10,6 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.ListVerb;
-import io.stoker.client.StokerClient;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -40,14 +39,7 @@ public final class NodeLists {
     }
 
     public static Verb gpus() {
-        return new ListVerb<>(
-                "gpus",
-                "List GPUs, all or those of some nodes.",
-                List.of("stoker gpus", "stoker gpus n01", "stoker gpus -o csv"),
-                StokerClient::gpus,
-                NodeLists::gpuColumns,
-                ListVerb.Filter.NODES,
-                ListVerb.Filter.REALM);
+        return new GpusVerb();
     }
 
     static Listing<Node> nodeColumns(Ink ink) {

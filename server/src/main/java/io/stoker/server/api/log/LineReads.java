@@ -225,6 +225,12 @@ final class LineReads {
     /// A question on its way to a node.
     private record Asked(Question question, CompletableFuture<WorkerLines> answer) {}
 
+    /// {@return one worker's lines, or why there are none}
+    WorkerLines ask(Question question) {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        return await(controller.readLines(question), question, until);
+    }
+
     private WorkerLines await(
             CompletableFuture<WorkerLines> answer, Question question, long untilNanos) {
         String problem;

@@ -1,5 +1,6 @@
 package io.stoker.server.api.log;
 
+import io.stoker.api.explain.LastError;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.LogPieces;
 import io.stoker.api.stream.LogChanges;
@@ -18,6 +19,7 @@ public final class LogRoutes implements ResourceApi {
     private final Views views;
     private final LogReads logs;
     private final LineReads lines;
+    private final LastErrorReads errors;
     private final LogDownload download;
     private final ChangeReads changes;
 
@@ -25,6 +27,7 @@ public final class LogRoutes implements ResourceApi {
         this.views = controller.views();
         this.logs = new LogReads(controller);
         this.lines = new LineReads(controller);
+        this.errors = new LastErrorReads(controller, lines);
         this.download = new LogDownload(controller);
         this.changes = new ChangeReads(views);
     }
@@ -84,6 +87,14 @@ public final class LogRoutes implements ResourceApi {
                                 "boolean",
                                 "holds back an incomplete last line until it ends")
                         .replies(LogLines.class),
+                Route.get(
+                                "/api/v1/jobs/{id}/last-error",
+                                TAG,
+                                "The last error in the log of a failed attempt; for those who may read the log",
+                                errors::read)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .replies(LastError.class),
                 changes(
                         "/api/v1/jobs/{id}",
                         TAG,

@@ -6,6 +6,7 @@ import io.stoker.api.ReasonRequest;
 import io.stoker.api.cluster.EventList;
 import io.stoker.api.job.Job;
 import io.stoker.api.node.DecommissionRequest;
+import io.stoker.api.node.FreeGpus;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.node.Node;
 import io.stoker.api.node.Topology;
@@ -59,6 +60,7 @@ import java.util.stream.Stream;
 public final class NodeRoutes implements ResourceApi {
 
     private static final String TAG = "nodes";
+    private static final int MAX_NAMED_NODES = 100_000;
 
     private final Asking asking;
     private final Controller controller;
@@ -160,9 +162,20 @@ public final class NodeRoutes implements ResourceApi {
                                 "string",
                                 "idle, allocated, draining, faulted, not_ready, suspect or down, separated by commas")
                         .query("type", "string", "GPU types separated by commas")
-                        .query("node", "string", "a node's number or name")
+                        .query("node", "string", "nodes' numbers or names, separated by commas")
                         .query("realm", "string", "real or simulated")
                         .lists(Gpu.class),
+                Route.get(
+                                "/api/v1/free-gpus",
+                                TAG,
+                                "Free GPUs by type, with their nodes",
+                                this::freeGpus)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .query("node", "string", "nodes' numbers or names, separated by commas")
+                        .query("realm", "string", "real or simulated")
+                        .query("maxNodes", "integer", "how many nodes each type names, default 8")
+                        .lists(FreeGpus.class),
                 Route.get(
                                 "/api/v1/topology",
                                 TAG,
@@ -302,20 +315,39 @@ public final class NodeRoutes implements ResourceApi {
         return Listing.of(request.query()).page("GpuList", views.index(), gpus, gpu -> gpu);
     }
 
+    private List<NodeImage> chosenNodes(Request.Query query) {
+        List<String> realms = words(query.value("realm"));
+        return query.value("node")
+                .map(names -> Stream.of(names.split(",")).map(one -> node(views, one)).distinct())
+                .orElseGet(() -> views.nodes().stream())
+                .filter(node ->
+                        realms.isEmpty() || realms.contains(Json.lower(node.spec().realm())))
+                .toList();
+    }
+
+    private Reply freeGpus(Request request) {
+        Request.Query query = request.query();
+        long maxNodes = query.number("maxNodes").orElse(8L);
+        if (maxNodes < 0 || maxNodes > MAX_NAMED_NODES) {
+            throw Problem.parameter(
+                    "maxNodes", "expected 0 to %d, found %d".formatted(MAX_NAMED_NODES, maxNodes));
+        }
+        String text = query.value("q").orElse("").toLowerCase(Locale.ROOT);
+        var counts = new FreeGpuCounts(views);
+        chosenNodes(query).stream().filter(node -> matches(node, text)).forEach(counts::add);
+        return Listing.of(query)
+                .page("FreeGpusList", views.index(), counts.byType((int) maxNodes), type -> type);
+    }
+
     private record Slot(NodeImage node, int gpu) {}
 
     private Reply gpus(Request request) {
         Request.Query query = request.query();
         List<String> states = words(query.value("state"));
         List<String> types = words(query.value("type"));
-        List<String> realms = words(query.value("realm"));
-        Optional<NodeImage> only = query.value("node").map(text -> node(views, text));
         Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<Slot> slots = new ArrayList<>();
-        for (NodeImage node : only.map(List::of).orElseGet(() -> List.copyOf(views.nodes()))) {
-            if (!realms.isEmpty() && !realms.contains(Json.lower(node.spec().realm()))) {
-                continue;
-            }
+        for (NodeImage node : chosenNodes(query)) {
             for (int i = 0; i < node.spec().gpus().size(); i++) {
                 GpuSpec gpu = node.spec().gpus().get(i);
                 boolean wanted =

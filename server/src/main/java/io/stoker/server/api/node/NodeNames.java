@@ -1,0 +1,35 @@
+package io.stoker.server.api.node;
+
+/// Orders node names as people do: `n2` before `n10`.
+final class NodeNames {
+    private NodeNames() {}
+
+    static int compare(String a, String b) {
+        int i = 0;
+        int j = 0;
+        while (i < a.length() && j < b.length()) {
+            int order = Integer.compare(digitsAt(a, i), digitsAt(b, j));
+            if (order == 0 || !isDigit(a, i) || !isDigit(b, j)) {
+                order = Character.compare(a.charAt(i), b.charAt(j));
+            }
+            if (order != 0) {
+                return order;
+            }
+            i++;
+            j++;
+        }
+        return Integer.compare(a.length(), b.length());
+    }
+
+    private static int digitsAt(String name, int from) {
+        int to = from;
+        while (to < name.length() && isDigit(name, to)) {
+            to++;
+        }
+        return to - from;
+    }
+
+    private static boolean isDigit(String name, int at) {
+        return name.charAt(at) >= '0' && name.charAt(at) <= '9';
+    }
+}

@@ -1,0 +1,93 @@
+package io.stoker.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.Realm;
+import io.stoker.server.TestWaits;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The summaries with which screens and commands begin: free GPUs, and a job's last error.
+class AnswersApiTest {
+    @AutoClose private final Door door = new Door();
+    private final TestCluster cluster = door.server.cluster;
+    private final String root = door.let("root", AccessRole.ADMIN);
+    private final String ada = door.let("ada", AccessRole.SUBMITTER);
+    private final String ben = door.let("ben", AccessRole.SUBMITTER);
+
+    @BeforeEach
+    void join() {
+        cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        cluster.join("n10", Realm.REAL, 4);
+    }
+
+    private long run(String token, String job) {
+        long id = door.submit(token, job);
+        cluster.untilRunning(id);
+        return id;
+    }
+
+    private JsonNode free(String token, String query) {
+        return door.get(token, "/api/v1/free-gpus" + query).json().at("/items/0");
+    }
+
+    @Test
+    void heldDrainedAndReservedGpusAreNotFree() {
+        run(ada, "{\"run\":\"x\",\"gpus\":0.5}");
+        cluster.join("n2", Realm.REAL, 4);
+        cluster.join("n3", Realm.REAL, 4);
+        cluster.join("n4", Realm.REAL, 8);
+        door.post(root, "/api/v1/nodes/n4/drain", "{}");
+        door.post(
+                root,
+                "/api/v1/reservations",
+                "{\"name\":\"fan\",\"kind\":\"maintenance\",\"nodes\":[\"n2:1\"],\"start\":\"now\"}");
+
+        JsonNode type =
+                TestWaits.await()
+                        .until(() -> free(ben, ""), one -> one.at("/reserved").asInt() > 0);
+
+        assertThat(type.toString())
+                .contains("\"total\":20,\"free\":10,\"allocated\":1,\"reserved\":1")
+                .contains("\"mostOnOneNode\":4,\"nodeCount\":3");
+        assertThat(type.get("nodes").findValuesAsText("name")).containsExactly("n3", "n2", "n10");
+        assertThat(free(ben, "?maxNodes=1").get("nodes")).hasSize(1);
+        assertThat(free(ben, "?node=n2,n10").get("free").asInt()).isEqualTo(6);
+        assertThat(door.get(ben, "/api/v1/free-gpus?maxNodes=-1").status()).isEqualTo(400);
+    }
+
+    @Test
+    void anOwnerIsNamedToThoseWhoMayKnowItsQueue() {
+        door.send(root, "PUT", "/api/v1/queues/robotics", "{\"owns\":\"n10\"}");
+        String inside = door.let("cy", AccessRole.SUBMITTER, "robotics/arms");
+        String outside = door.let("di", AccessRole.SUBMITTER, "nlp");
+
+        assertThat(free(ben, "").get("freeOnOwnedNodes").asInt()).isEqualTo(4);
+        assertThat(free(inside, "").at("/nodes/0/owner").asText()).isEqualTo("robotics");
+        assertThat(free(outside, "").at("/nodes/0/owner").asText()).isEqualTo("another queue");
+    }
+
+    @Test
+    void theLastErrorIsThatOfTheRankThatFailedAndIsForReadersOfTheLog() {
+        long id = run(ada, "{\"run\":\"x\",\"workers\":2,\"gpus\":1}");
+        String path = "/api/v1/jobs/" + id + "/last-error";
+        cluster.logs.put(id + "/0", "1|RuntimeError: the peer is gone\n");
+        cluster.logs.put(id + "/1", "1|step 1\n2|KeyError: 'label'\n3|bye\n");
+        assertThat(door.get(ada, path).json().get("attempt").isNull()).isTrue();
+
+        cluster.exit(id, 1, 1);
+        JsonNode error =
+                TestWaits.await()
+                        .until(() -> door.get(ada, path).json(), one -> one.hasNonNull("line"));
+
+        assertThat(error.get("line").asText()).isEqualTo("KeyError: 'label'");
+        assertThat(error.get("rank").asInt()).isEqualTo(1);
+        assertThat(error.get("lastLines")).hasSize(3);
+        assertThat(door.get(ben, path).status()).isEqualTo(403);
+    }
+}
