@@ -405,7 +405,21 @@ public record JobStatus(
             @Nullable Long of,
             Map<String, @Nullable Double> scalars,
             @Doc("the worker with the longest step time, where workers report one")
-                    @Nullable SlowestWorker slowest) {}
+                    @Nullable SlowestWorker slowest,
+            @Doc("when a running job reaches step `of` at its recent pace") @Omitted @Timestamp
+                    @Nullable String lastStepAt) {
+
+        /// The constructor of release 0.4.0.
+        public Progress(
+                int rank,
+                @Nullable String at,
+                @Nullable Long step,
+                @Nullable Long of,
+                Map<String, @Nullable Double> scalars,
+                @Nullable SlowestWorker slowest) {
+            this(rank, at, step, of, scalars, slowest, null);
+        }
+    }
 
     public record SlowestWorker(
             int rank,

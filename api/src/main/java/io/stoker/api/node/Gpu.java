@@ -2,6 +2,7 @@ package io.stoker.api.node;
 
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.Timestamp;
 import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,52 @@ public record Gpu(
         List<Holder> jobs,
         @Doc("null for a virtual GPU") @Nullable Telemetry telemetry,
         @Doc("such as `SXM` or `Ada`") @Omitted @Nullable String variant,
-        @Doc("why it takes no new work, such as `fabric`") @Omitted @Nullable String notReady) {
+        @Doc("why it takes no new work, such as `fabric`") @Omitted @Nullable String notReady,
+        @Doc("the queue that owns its node") @Omitted @Nullable String owner,
+        @Doc("the open reservation that has it") @Omitted @Nullable String reservation) {
+
+    /// The constructor of release 0.4.0.
+    public Gpu(
+            String apiVersion,
+            String kind,
+            String node,
+            int nodeId,
+            int index,
+            String uuid,
+            String type,
+            long memoryMib,
+            String realm,
+            boolean virtual,
+            String state,
+            int heldMilli,
+            String sharing,
+            List<Slice> migSlices,
+            List<Holder> jobs,
+            @Nullable Telemetry telemetry,
+            @Nullable String variant,
+            @Nullable String notReady) {
+        this(
+                apiVersion,
+                kind,
+                node,
+                nodeId,
+                index,
+                uuid,
+                type,
+                memoryMib,
+                realm,
+                virtual,
+                state,
+                heldMilli,
+                sharing,
+                migSlices,
+                jobs,
+                telemetry,
+                variant,
+                notReady,
+                null,
+                null);
+    }
 
     public Gpu(
             String apiVersion,
@@ -70,7 +116,22 @@ public record Gpu(
 
     public record Slice(String uuid, String profile, int start) {}
 
-    public record Holder(long id, String name, int rank, int milli) {}
+    public record Holder(
+            long id,
+            String name,
+            int rank,
+            int milli,
+            @Doc("such as `12_7`, for a task of an array") @Omitted @Nullable String task,
+            @Omitted @Nullable String user,
+            @Doc("as in the job's `progress`") @Omitted @Timestamp @Nullable String lastStepAt,
+            @Doc("when the job reaches its time limit") @Omitted @Timestamp
+                    @Nullable String limitAt) {
+
+        /// The constructor of release 0.4.0.
+        public Holder(long id, String name, int rank, int milli) {
+            this(id, name, rank, milli, null, null, null, null);
+        }
+    }
 
     public record Telemetry(
             boolean simulated,

@@ -24,7 +24,35 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
             long memoryMib,
             double leaseSeconds,
             List<List<Integer>> islands,
-            List<Device> gpus) {}
+            List<Device> gpus,
+            @Doc("the queue that owns the node") @Omitted @Nullable String owner) {
+
+        /// The constructor of release 0.4.0.
+        public Spec(
+                String realm,
+                String address,
+                String block,
+                String rack,
+                String row,
+                long cpuMilli,
+                long memoryMib,
+                double leaseSeconds,
+                List<List<Integer>> islands,
+                List<Device> gpus) {
+            this(
+                    realm,
+                    address,
+                    block,
+                    rack,
+                    row,
+                    cpuMilli,
+                    memoryMib,
+                    leaseSeconds,
+                    islands,
+                    gpus,
+                    null);
+        }
+    }
 
     public record Device(int index, String uuid, String type, long memoryMib, boolean virtual) {}
 

@@ -70,6 +70,35 @@ class AnswersApiTest {
         assertThat(free(ben, "").get("freeOnOwnedNodes").asInt()).isEqualTo(4);
         assertThat(free(inside, "").at("/nodes/0/owner").asText()).isEqualTo("robotics");
         assertThat(free(outside, "").at("/nodes/0/owner").asText()).isEqualTo("another queue");
+        assertThat(door.get(ben, "/api/v1/nodes/n10").json().at("/spec/owner").asText())
+                .isEqualTo("robotics");
+        assertThat(door.get(outside, "/api/v1/gpus").body())
+                .contains("another queue")
+                .doesNotContain("robotics");
+    }
+
+    @Test
+    void everybodySeesWhoHoldsGpusAndUntilWhen() {
+        run(ada, "{\"run\":\"x\",\"gpus\":0.5}");
+        run(ben, "{\"run\":\"x\",\"workers\":2,\"gpus\":1,\"time\":{\"limit\":\"1h\"}}");
+
+        assertThat(door.get(ada, "/api/v1/gpu-holders").json().get("items").toString())
+                .isEqualTo(
+                        "[{\"user\":\"ben\",\"gpuMilli\":2000,\"jobs\":1},{\"user\":\"ada\",\"gpuMilli\":500,\"jobs\":1}]");
+        JsonNode gpus = door.get(ada, "/api/v1/gpus").json();
+        assertThat(gpus.findValuesAsText("user")).containsExactlyInAnyOrder("ada", "ben", "ben");
+        assertThat(gpus.findValues("limitAt")).hasSize(2);
+    }
+
+    @Test
+    void nodesAndGpusAreListedByName() {
+        cluster.join("n2", Realm.REAL, 1);
+        cluster.join("m", Realm.REAL, 1);
+
+        assertThat(door.get(ada, "/api/v1/nodes?sort=name").json().findValuesAsText("name"))
+                .containsExactly("m", "n2", "n10");
+        assertThat(door.get(ada, "/api/v1/gpus?sort=name").json().findValuesAsText("node"))
+                .startsWith("m", "n2", "n10");
     }
 
     @Test

@@ -334,6 +334,7 @@ final class ApiTour {
                 GET /api/v1/nodes/0/gpus?limit=2
                 GET /api/v1/gpus?state=allocated&fields=node,index,jobs
                 GET /api/v1/free-gpus
+                GET /api/v1/gpu-holders
                 GET /api/v1/nodes/s0/jobs?fields=metadata.task
                 GET /api/v1/nodes/0/events
                 GET /api/v1/topology

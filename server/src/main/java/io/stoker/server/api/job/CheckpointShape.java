@@ -91,7 +91,8 @@ final class CheckpointShape {
     }
 
     /// {@return what the worker with the lowest rank said last}
-    static JobStatus.@Nullable Progress progress(SortedMap<Integer, JobProgress.Worker> workers) {
+    static JobStatus.@Nullable Progress progress(
+            SortedMap<Integer, JobProgress.Worker> workers, long lastStepAt) {
         if (workers.isEmpty()) {
             return null;
         }
@@ -105,7 +106,8 @@ final class CheckpointShape {
                 step(first.step()),
                 first.of() > 0 ? first.of() : null,
                 scalars,
-                StepTimes.slowest(workers).map(CheckpointShape::slowest).orElse(null));
+                StepTimes.slowest(workers).map(CheckpointShape::slowest).orElse(null),
+                Json.time(lastStepAt));
     }
 
     private static JobStatus.SlowestWorker slowest(Slowest worker) {
@@ -119,11 +121,16 @@ final class CheckpointShape {
     }
 
     /// {@return the series of a job, each point as its time, step and value}
-    static SeriesList series(long jobId, Optional<JobProgress> progress) {
+    static SeriesList series(long jobId, Optional<JobProgress> progress, Optional<String> only) {
         List<SeriesList.Series> items = new ArrayList<>();
-        progress.ifPresent(
-                known -> known.series().forEach((name, series) -> items.add(series(name, series))));
-        items.removeIf(series -> series.name().equals(JobProgress.PROTECTION));
+        progress.ifPresent(known ->
+                known.series()
+                        .forEach((name, series) -> {
+                            if (only.orElse(name).equals(name)
+                                    && !name.equals(JobProgress.PROTECTION)) {
+                                items.add(series(name, series));
+                            }
+                        }));
         return new SeriesList(V1, "SeriesList", jobId, items);
     }
 

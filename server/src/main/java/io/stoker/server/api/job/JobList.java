@@ -262,6 +262,7 @@ public final class JobList {
                         .map(fields ->
                                 fields.names("status", "workers")
                                         || fields.names("status", "attempts")
+                                        || fields.names("status", "progress")
                                         || fields.names("status", "checkpoint"))
                         .orElse(false);
         return whole ? shape::full : shape::brief;

@@ -145,6 +145,7 @@ public final class JobRoutes implements ResourceApi {
                                 this::series)
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
+                        .query("name", "string", "only this metric")
                         .replies(SeriesList.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/resource-use",
@@ -373,7 +374,9 @@ public final class JobRoutes implements ResourceApi {
 
     private Reply series(Request request) {
         long id = job(request).id();
-        return Reply.json(CheckpointShape.series(id, views.progressOverTime(id)));
+        return Reply.json(
+                CheckpointShape.series(
+                        id, views.progressOverTime(id), request.query().value("name")));
     }
 
     private Reply resourceUse(Request request) {

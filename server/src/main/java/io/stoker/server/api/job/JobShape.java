@@ -132,7 +132,10 @@ public final class JobShape {
                 full ? CheckpointShape.newest(job, views) : null,
                 full ? CheckpointShape.awaited(job) : null,
                 full ? CheckpointShape.outcomes(job) : null,
-                full ? CheckpointShape.progress(views.progress(job.id())) : null,
+                full
+                        ? CheckpointShape.progress(
+                                views.progress(job.id()), JobEnd.lastStepAt(job, views, now))
+                        : null,
                 Json.time(job.releasedAt()),
                 full ? TrainingProtection.of(job, views.progress(job.id()), now) : null,
                 MeasuredTotals.of(job, views));

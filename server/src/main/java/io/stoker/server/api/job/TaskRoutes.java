@@ -97,7 +97,7 @@ public record TaskRoutes(Views views) implements ResourceApi {
         int index = rules.indexAt(place);
         long id = ArrayTask.numberOf(array.id(), place);
         JobImage task = records.get(id);
-        JobStatus.Progress progress = CheckpointShape.progress(views.progress(id));
+        JobStatus.Progress progress = CheckpointShape.progress(views.progress(id), 0);
         return new TaskSummary(
                 id,
                 array.id() + "_" + index,

@@ -4,7 +4,6 @@ import io.stoker.api.node.FreeGpus;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Realm;
-import io.stoker.model.ReservationImage;
 import io.stoker.server.api.node.NodeShape.GpuState;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
@@ -26,25 +25,15 @@ final class FreeGpuCounts {
     }
 
     private final Map<Type, Count> counts = new HashMap<>();
-    private final Map<Integer, Long> reservedMasks = new HashMap<>();
+    private final ReservedGpus reserved;
     private final Map<String, String> owners;
 
     FreeGpuCounts(Views views) {
         owners = views.nodeOwners();
-        for (ReservationImage reservation : views.reservations()) {
-            if (!reservation.open()) {
-                continue;
-            }
-            Map<String, Long> single = reservation.spec().place().singleGpus();
-            for (int id : reservation.nodes()) {
-                long mask = views.node(id).map(node -> single.get(node.spec().name())).orElse(-1L);
-                reservedMasks.merge(id, mask, (a, b) -> a | b);
-            }
-        }
+        reserved = new ReservedGpus(views);
     }
 
     void add(NodeImage node) {
-        long reserved = reservedMasks.getOrDefault(node.id(), 0L);
         List<GpuSpec> gpus = node.spec().gpus();
         for (int i = 0; i < gpus.size(); i++) {
             Count count =
@@ -54,7 +43,7 @@ final class FreeGpuCounts {
             GpuState state = NodeShape.gpuState(node, i);
             if (state == GpuState.ALLOCATED) {
                 count.allocated++;
-            } else if (state == GpuState.IDLE && (reserved >>> i & 1) != 0) {
+            } else if (state == GpuState.IDLE && reserved.of(node, i) != null) {
                 count.reserved++;
             } else if (state == GpuState.IDLE) {
                 count.freeByNode.merge(node.spec().name(), 1, Integer::sum);

@@ -1,7 +1,13 @@
 package io.stoker.server.api.node;
 
+import io.stoker.model.NodeImage;
+import java.util.Comparator;
+
 /// Orders node names as people do: `n2` before `n10`.
-final class NodeNames {
+public final class NodeNames {
+    public static final Comparator<NodeImage> ORDER =
+            Comparator.comparing(node -> node.spec().name(), NodeNames::compare);
+
     private NodeNames() {}
 
     static int compare(String a, String b) {

@@ -8,6 +8,7 @@ import io.stoker.api.job.Job;
 import io.stoker.api.node.DecommissionRequest;
 import io.stoker.api.node.FreeGpus;
 import io.stoker.api.node.Gpu;
+import io.stoker.api.node.GpuHolder;
 import io.stoker.api.node.Node;
 import io.stoker.api.node.Topology;
 import io.stoker.api.stream.NodeChanges;
@@ -22,6 +23,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.reason.DrainSource;
@@ -45,6 +47,7 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -85,6 +88,7 @@ public final class NodeRoutes implements ResourceApi {
                                 "string",
                                 "up, suspect, lost, drained, draining or suspended, separated by commas; suspended nodes are listed only on request")
                         .query("realm", "string", "real or simulated")
+                        .query("sort", "string", "id (default) or name")
                         .lists(Node.class),
                 Route.get("/api/v1/nodes/{id}", TAG, "One node, by number or name", this::one)
                         .needs(AccessRole.VIEWER)
@@ -164,6 +168,7 @@ public final class NodeRoutes implements ResourceApi {
                         .query("type", "string", "GPU types separated by commas")
                         .query("node", "string", "nodes' numbers or names, separated by commas")
                         .query("realm", "string", "real or simulated")
+                        .query("sort", "string", "of the nodes: id (default) or name")
                         .lists(Gpu.class),
                 Route.get(
                                 "/api/v1/free-gpus",
@@ -176,6 +181,14 @@ public final class NodeRoutes implements ResourceApi {
                         .query("realm", "string", "real or simulated")
                         .query("maxNodes", "integer", "how many nodes each type names, default 8")
                         .lists(FreeGpus.class),
+                Route.get(
+                                "/api/v1/gpu-holders",
+                                TAG,
+                                "The users who hold GPUs, those with the most first",
+                                this::holders)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .lists(GpuHolder.class),
                 Route.get(
                                 "/api/v1/topology",
                                 TAG,
@@ -217,7 +230,8 @@ public final class NodeRoutes implements ResourceApi {
     }
 
     private Optional<Record> changed(Topic.Changes changes) {
-        if (changes.needsAll()) {
+        if (changes.needsAll()
+                || changes.events().stream().anyMatch(one -> changesOwners(one.event()))) {
             return Optional.of(
                     new NodeChanges(views.nodes().stream().map(shape()::node).toList(), List.of()));
         }
@@ -234,6 +248,12 @@ public final class NodeRoutes implements ResourceApi {
                     .ifPresentOrElse(node -> changed.add(shape.node(node)), () -> removed.add(id));
         }
         return Optional.of(new NodeChanges(changed, removed));
+    }
+
+    private static boolean changesOwners(Event event) {
+        return event instanceof Event.QueueDeleted
+                || event instanceof Event.QueueChanged e
+                        && !e.queue().owns().equals(e.before().map(QueueSpec::owns).orElse(""));
     }
 
     /// {@return the node that the path names, by number or name}
@@ -289,9 +309,19 @@ public final class NodeRoutes implements ResourceApi {
                                 realms.isEmpty()
                                         || realms.contains(Json.lower(node.spec().realm())))
                         .filter(node -> text.isEmpty() || matches(node, text.get()))
+                        .sorted(order(query))
                         .toList();
         NodeShape shape = shape();
         return Listing.of(query).page("NodeList", views.index(), wanted, shape::node);
+    }
+
+    private static Comparator<NodeImage> order(Request.Query query) {
+        String sort = query.value("sort").orElse("id");
+        return switch (sort) {
+            case "id" -> Comparator.comparingInt(NodeImage::id);
+            case "name" -> NodeNames.ORDER;
+            default -> throw Problem.parameter("sort", "expected id or name, found " + sort);
+        };
     }
 
     private static boolean matches(NodeImage node, String text) {
@@ -339,6 +369,11 @@ public final class NodeRoutes implements ResourceApi {
                 .page("FreeGpusList", views.index(), counts.byType((int) maxNodes), type -> type);
     }
 
+    private Reply holders(Request request) {
+        List<GpuHolder> all = Listing.search(request, Places.of(views).holders(), GpuHolder::user);
+        return Listing.of(request.query()).page("GpuHolderList", views.index(), all, one -> one);
+    }
+
     private record Slot(NodeImage node, int gpu) {}
 
     private Reply gpus(Request request) {
@@ -347,7 +382,7 @@ public final class NodeRoutes implements ResourceApi {
         List<String> types = words(query.value("type"));
         Optional<String> text = query.value("q").map(one -> one.toLowerCase(Locale.ROOT));
         List<Slot> slots = new ArrayList<>();
-        for (NodeImage node : chosenNodes(query)) {
+        for (NodeImage node : chosenNodes(query).stream().sorted(order(query)).toList()) {
             for (int i = 0; i < node.spec().gpus().size(); i++) {
                 GpuSpec gpu = node.spec().gpus().get(i);
                 boolean wanted =

@@ -6,7 +6,9 @@ import io.stoker.api.cluster.Cluster;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.node.Node;
 import io.stoker.model.Allocation;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
@@ -14,6 +16,7 @@ import io.stoker.model.SuspendedNode;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.reason.NotReady;
 import io.stoker.model.reason.Plural;
+import io.stoker.server.api.job.JobEnd;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
@@ -35,6 +38,9 @@ public final class NodeShape {
     private final long now;
     private final String version;
     private final OpenMaintenance maintenance;
+    private final ReservedGpus reserved;
+    private final Map<String, String> owners;
+    private final Map<Long, Long> lastStepsAt = new HashMap<>();
 
     NodeShape(Views views, Places places, long now) {
         this.views = views;
@@ -42,6 +48,8 @@ public final class NodeShape {
         this.now = now;
         this.version = ChangeScope.version(views);
         this.maintenance = new OpenMaintenance(views.reservations());
+        this.reserved = new ReservedGpus(views);
+        this.owners = views.nodeOwners();
     }
 
     /// Where a GPU stands. The order of the constants is the code in the heatmap.
@@ -134,7 +142,8 @@ public final class NodeShape {
                         spec.memoryMib(),
                         spec.leaseMillis() / 1000.0,
                         spec.islandIndices(),
-                        gpus),
+                        gpus,
+                        owners.get(spec.name())),
                 status(image));
     }
 
@@ -218,12 +227,7 @@ public final class NodeShape {
         for (Places.Place place : places.on(image.id())) {
             Allocation held = place.worker().allocation();
             if ((held.gpuMask() >>> index & 1) != 0) {
-                jobs.add(
-                        new Gpu.Holder(
-                                place.job().id(),
-                                place.job().spec().name(),
-                                place.job().attempts().getLast().roster().rankOf(held.rank()),
-                                held.milliEach()));
+                jobs.add(holder(place.job(), held));
             }
         }
         return new Gpu(
@@ -246,7 +250,23 @@ public final class NodeShape {
                 jobs,
                 reading.filter(GpuReading::available).map(NodeShape::telemetry).orElse(null),
                 gpu.variant().isEmpty() ? null : gpu.variant(),
-                NodeHardware.cause(image.spec(), index).map(NotReady::code).orElse(null));
+                NodeHardware.cause(image.spec(), index).map(NotReady::code).orElse(null),
+                owners.get(image.spec().name()),
+                reserved.of(image, index));
+    }
+
+    private Gpu.Holder holder(JobImage job, Allocation held) {
+        return new Gpu.Holder(
+                job.id(),
+                job.spec().name(),
+                job.attempts().getLast().roster().rankOf(held.rank()),
+                held.milliEach(),
+                job.spec().task().map(ArrayTask::text).orElse(null),
+                job.spec().user(),
+                Json.time(
+                        lastStepsAt.computeIfAbsent(
+                                job.id(), _ -> JobEnd.lastStepAt(job, views, now))),
+                Json.time(JobEnd.limitAt(job)));
     }
 
     private static Gpu.Telemetry telemetry(GpuReading values) {

@@ -1,13 +1,18 @@
 package io.stoker.server.api.node;
 
+import io.stoker.api.node.GpuHolder;
+import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Who holds what on which node, gathered in one pass over the jobs.
 public final class Places {
@@ -43,6 +48,32 @@ public final class Places {
     /// {@return what is held on a node}
     List<Place> on(int nodeId) {
         return byNode.getOrDefault(nodeId, List.of());
+    }
+
+    /// {@return the users who hold GPUs, those with the most first}
+    List<GpuHolder> holders() {
+        Map<String, Long> milli = new HashMap<>();
+        Map<String, Set<Long>> jobs = new HashMap<>();
+        for (Place place : byNode.values().stream().flatMap(List::stream).toList()) {
+            Allocation held = place.worker().allocation();
+            if (held.gpuMask() != 0) {
+                String user = place.job().spec().user();
+                milli.merge(
+                        user, (long) Long.bitCount(held.gpuMask()) * held.milliEach(), Long::sum);
+                jobs.computeIfAbsent(user, _ -> new HashSet<>()).add(place.job().id());
+            }
+        }
+        return jobs.entrySet().stream()
+                .map(one ->
+                        new GpuHolder(
+                                one.getKey(),
+                                milli.getOrDefault(one.getKey(), 0L),
+                                one.getValue().size()))
+                .sorted(
+                        Comparator.comparingLong(GpuHolder::gpuMilli)
+                                .reversed()
+                                .thenComparing(GpuHolder::user))
+                .toList();
     }
 
     /// {@return the jobs that hold something on a node, each once}

@@ -71,6 +71,9 @@ public final class EventShape {
         int node = nodeOf(event);
         if (job >= 0) {
             fields.put("jobId", job);
+            views.job(job)
+                    .flatMap(image -> image.spec().task())
+                    .ifPresent(task -> fields.put("task", task.text()));
             subject =
                     new ClusterEvent.Subject(
                             "Job",

@@ -4,6 +4,7 @@ import io.stoker.api.stream.HeatmapCells;
 import io.stoker.api.stream.HeatmapLayout;
 import io.stoker.model.NodeImage;
 import io.stoker.model.Realm;
+import io.stoker.server.api.node.NodeNames;
 import io.stoker.server.api.node.NodeShape;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
@@ -53,7 +54,7 @@ final class Heatmap {
         List<List<Object>> now = new ArrayList<>();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(4_096);
         int gpus = 0;
-        for (NodeImage node : views.nodes()) {
+        for (NodeImage node : views.nodes().stream().sorted(NodeNames.ORDER).toList()) {
             int count = node.spec().gpus().size();
             now.add(
                     List.of(
