@@ -26,11 +26,11 @@ import java.util.OptionalLong;
 /// speak fully only for jobs with the same name, size and declared time. In the wider groups each
 /// kind of trial counts once, and a group needs enough other runs to be used at all.
 ///
-/// A running job draws among the times it has not passed yet; one past all known ones draws from
-/// what it declares. One past that too runs another tenth of what it ran so far at most (assumed).
-/// Where nothing is declared, a run that is longer than all known ones is as likely as each of
-/// those; half of such runs last twice as long as the longest known, a quarter four times. Limits
-/// cut every run.
+/// A running job draws among the times it has not passed yet. One past all known ones runs another
+/// tenth of what it ran so far at most (assumed), unless it is within the first tenth of its
+/// declared time: half of those last twice as long. Where nothing is declared, a run that is longer
+/// than all known ones is as likely as each of those; half of such runs last twice as long as the
+/// longest known, a quarter four times. Limits cut every run.
 ///
 /// Worked example: ana's last three jobs `train` declared 100 s and ran 50, 60 and 70 s. Her next
 /// one declares 200 s: it draws 100, 120 or 140 s. Once it has run for 110 s, 120 or 140 s.
@@ -237,8 +237,8 @@ public final class RunTimeHistory {
         return first;
     }
 
-    /// {@return empty for a run that is longer than all known ones} Where those are all trials,
-    /// that is as likely as each of them.
+    /// {@return empty for a run that outlasts known ones which are all trials} That is as likely as
+    /// each of them.
     private static OptionalLong pick(List<Double> sorted, double unit, long elapsed, Draws draws) {
         int first = firstAbove(sorted, elapsed / unit);
         boolean onlyTrials =
@@ -247,22 +247,30 @@ public final class RunTimeHistory {
                 first == sorted.size()
                         ? first
                         : first + draws.below(sorted.size() - first + (onlyTrials ? 1 : 0));
-        return drawn == sorted.size()
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(elapsed + 1, Math.round(sorted.get(drawn) * unit)));
+        if (drawn == sorted.size() && onlyTrials) {
+            return OptionalLong.empty();
+        }
+        if (drawn == sorted.size() && elapsed >= TRIAL_RATIO * unit) {
+            return OptionalLong.of(overdue(elapsed, draws));
+        }
+        double millis =
+                drawn < sorted.size()
+                        ? sorted.get(drawn) * unit
+                        : Math.min(unit, elapsed / Math.max(LEAST_CHANCE, draws.unit()));
+        return OptionalLong.of(Math.max(elapsed + 1, Math.round(millis)));
     }
 
     private static Drawn flat(
             double least, double most, long elapsed, RunTimeBasis basis, Draws draws) {
         if (elapsed >= most) {
-            return overdue(elapsed, basis, draws);
+            return new Drawn(overdue(elapsed, draws), basis);
         }
         double from = Math.max(least, elapsed);
         long drawn = Math.round(from + draws.unit() * (most - from));
         return new Drawn(Math.max(elapsed + 1, drawn), basis);
     }
 
-    private static Drawn overdue(long elapsed, RunTimeBasis basis, Draws draws) {
-        return new Drawn(elapsed + 1 + Math.round(draws.unit() * elapsed / 10), basis);
+    private static long overdue(long elapsed, Draws draws) {
+        return elapsed + 1 + Math.round(draws.unit() * elapsed / 10);
     }
 }

@@ -66,7 +66,7 @@ class ForecastTest {
     }
 
     @Test
-    void aRunThatHasOutlastedAllEarlierOnesMayReachItsLimit() {
+    void aRunThatHasOutlastedAllEarlierOnesIsNotAboutToEnd() {
         theatre.joinReal("n1", 1, 0);
         JobSpec job = JobSpec.named("train").withTime(limit(6 * HOUR));
         for (int number = 0; number < 5; number++) {
@@ -75,8 +75,8 @@ class ForecastTest {
         theatre.startAll(theatre.submit(job));
         theatre.pass(300_000);
 
-        assertThat(forecast().submitted(job).p50At().orElseThrow())
-                .isGreaterThan(theatre.now + HOUR);
+        assertThat(forecast().submitted(job).p90At().orElseThrow())
+                .isGreaterThan(theatre.now + HOUR / 6);
     }
 
     private void runFor(JobSpec job, long millis) {
