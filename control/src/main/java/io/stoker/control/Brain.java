@@ -43,6 +43,7 @@ import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
+import io.stoker.scheduler.CyclePause;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +142,11 @@ public final class Brain {
     /// {@return the class names of its loops}
     public List<String> loopNames() {
         return loops.stream().map(loop -> loop.getClass().getName()).toList();
+    }
+
+    /// Lets the host end scheduling cycles early. A saved simulation does not keep it.
+    public void pauseCyclesBy(CyclePause pause) {
+        scheduling.pauseCyclesBy(pause);
     }
 
     /// {@return whether this replica leads}

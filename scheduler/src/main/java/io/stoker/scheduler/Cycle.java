@@ -90,6 +90,8 @@ final class Cycle {
     private long startWork;
     private long claimWork;
     private boolean goesOn;
+    private boolean interrupted;
+    private boolean paused;
 
     Cycle(SchedulerState state, PolicySpec policy, long now, CycleLimits limits) {
         this.state = state;
@@ -140,6 +142,11 @@ final class Cycle {
                 new RealmPass(this, realm).run();
             }
         }
+        if (paused || interrupted) {
+            queue.lanes().paused(!interrupted);
+        } else if (!goesOn()) {
+            queue.lanes().notPaused();
+        }
         defragmentation.ifPresent(by -> claims.addAll(by.claims()));
         preemption.ifPresent(by -> claims.addAll(by.claims()));
         List<Eviction> evictions = new ArrayList<>(owned.evictions());
@@ -175,7 +182,7 @@ final class Cycle {
         if (preemption.isPresent() && preemption.get().steps() >= CutOff.PREEMPTION_STEPS.limit()) {
             counts.reached(CutOff.PREEMPTION_STEPS);
         }
-        if (goesOn) {
+        if (goesOn && !paused) {
             counts.reached(CutOff.CYCLE_STEPS);
         }
         return counts.totals();
@@ -211,7 +218,8 @@ final class Cycle {
         return preemption.filter(by -> !by.evictions().isEmpty()).isEmpty()
                 && shrink.shrunk().isEmpty()
                 && owned.evictions().isEmpty()
-                && !isFull();
+                && !isFull()
+                && !paused;
     }
 
     /// {@return whether the plan takes no further job}
@@ -221,7 +229,25 @@ final class Cycle {
 
     /// {@return whether its decisions have used [CycleLimits#decisionSteps]}
     boolean endsEarly() {
-        return startWork + claimWork >= limits.decisionSteps();
+        return interrupted || startWork + claimWork >= limits.decisionSteps();
+    }
+
+    /// {@return whether a request waits, and a walk that can go on from here should end}
+    ///
+    /// @param since the [#work] at which this cycle began to do something new
+    boolean pauses(long since) {
+        paused = paused || requestWaits(since);
+        return paused;
+    }
+
+    boolean requestWaits(long since) {
+        return limits.pause() != CyclePause.NEVER
+                && limits.pause().isDue((work() - since) >> queue.lanes().doublings());
+    }
+
+    /// Ends the cycle for a request, where the next one must begin at the front again.
+    void interruptIfDue() {
+        interrupted = interrupted || requestWaits(0);
     }
 
     /// Starts the promised jobs whose time has come, whatever the order says.
@@ -315,6 +341,11 @@ final class Cycle {
 
     void count(long steps) {
         work += steps;
+    }
+
+    /// {@return whether some jobs have had no turn because a request waits}
+    boolean isPaused() {
+        return paused;
     }
 
     boolean goesOn() {

@@ -5,8 +5,9 @@ package io.stoker.scheduler;
 /// @param placements gangs that start
 /// @param decisionSteps counted work for jobs that start or get a claim. Failed searches do not
 ///   count, so a cycle that ends here has decided something.
-public record CycleLimits(int placements, long decisionSteps) {
+/// @param pause asked between the turns of jobs
+public record CycleLimits(int placements, long decisionSteps, CyclePause pause) {
     public static CycleLimits of(int placements) {
-        return new CycleLimits(placements, Long.MAX_VALUE);
+        return new CycleLimits(placements, Long.MAX_VALUE, CyclePause.NEVER);
     }
 }

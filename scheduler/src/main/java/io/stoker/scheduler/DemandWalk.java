@@ -86,6 +86,9 @@ final class DemandWalk {
             } else {
                 attempt(demand, head);
             }
+            if (!demands.isEmpty()) {
+                cycle.interruptIfDue();
+            }
         }
         if (demands.isEmpty()) {
             makeRoomBefore(Optional.empty());
@@ -146,6 +149,10 @@ final class DemandWalk {
             }
             while (moves(next)) {
                 // Those who were stopped for it may come before the next that rests.
+            }
+            if (!refusedOnes.isEmpty()) {
+                cycle.count(1);
+                cycle.interruptIfDue();
             }
         }
     }

@@ -68,7 +68,7 @@ final class RealmPass {
                     .run(realm, guard.head().or(trial::unpassed), trial::mayStart);
         }
         // Jobs that had no turn come before growth.
-        if (cycle.mayGrow(realm) && !cycle.endsEarly()) {
+        if (cycle.mayGrow(realm) && !cycle.endsEarly() && !cycle.isPaused()) {
             boolean all = cycle.policy.elastic();
             Set<RunningGang> changed = new LinkedHashSet<>(cycle.shrink.shrunk());
             changed.addAll(cycle.claimed.victims());

@@ -24,6 +24,9 @@ import java.util.Set;
 /// A walk that exceeds [Cycle#BUDGET] ends there. The next one finds the job that must not be
 /// passed, and then goes on where this one ended. If the cluster changed between the two, it first
 /// spends half a budget on the front of the queue, which gets what came free.
+///
+/// A request that waits ([CyclePause]) ends each of these parts early, but not before the round has
+/// advanced.
 final class TurnWalk {
     private final Cycle cycle;
     private final Realm realm;
@@ -42,6 +45,9 @@ final class TurnWalk {
     private final Set<Shape> claimed = new LinkedHashSet<>();
     private boolean toResume;
     private boolean resumed;
+    private boolean reachedAny;
+    private boolean requestWaits;
+    private long resumedAt;
     private long limit;
     private long countedLineSteps;
 
@@ -72,7 +78,10 @@ final class TurnWalk {
             Optional<Shape> next = line.next();
             countLineSteps();
             complete = next.isEmpty();
-            suspended = next.isPresent() && !trial.allWait() && cycle.spent() > limit && mustStop();
+            suspended = next.isPresent() && !trial.allWait() && isOverdue() && mustStop();
+            if (cycle.endsEarly()) {
+                break;
+            }
             if (next.isEmpty() || trial.allWait() || suspended) {
                 while (trial.movesDisplaced(Optional.empty(), Optional.empty())) {
                     // Those who were stopped take what is left.
@@ -146,7 +155,17 @@ final class TurnWalk {
         }
     }
 
-    /// The budget is spent. Nobody is jumped over before it is known who must not be passed.
+    private boolean isOverdue() {
+        if (toResume) {
+            requestWaits = requestWaits || cycle.requestWaits(0);
+            return requestWaits || cycle.spent() > limit;
+        }
+        return cycle.spent() > limit
+                || (resumed ? advanced : reachedAny) && cycle.pauses(resumedAt);
+    }
+
+    /// The budget is spent, or a request waits. Nobody is jumped over before it is known who must
+    /// not be passed.
     private boolean mustStop() {
         if (!toResume) {
             // Finding the place to go on from may itself take the budget.
@@ -160,6 +179,8 @@ final class TurnWalk {
             limit = cycle.spent() + Cycle.BUDGET / 2;
             guard.resume();
             feed.ifPresent(LaneFeed::resume);
+        } else if (requestWaits) {
+            cycle.interruptIfDue();
         }
         return false;
     }
@@ -173,6 +194,8 @@ final class TurnWalk {
             againOrLeave(shape, tried);
         } else {
             lane.reach(shape.head());
+            reachedAny = true;
+            resumedAt = resumed && !advanced ? cycle.work() : resumedAt;
             advanced = resumed;
             cycle.count(Cycle.TURN_WORK);
             boolean exhausted = shape.demand().exhausted().isPresent();

@@ -15,6 +15,7 @@ import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.CronRule;
 import io.stoker.model.DecommissionCommand;
+import io.stoker.model.Draws;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.GeneratorSpec;
@@ -94,6 +95,10 @@ final class OperatorSteps {
                     client.send(at ->
                             new Command.SkipJobNumbers(
                                     at, "n1", 1, client.state().nextJobId() + step.number(1)));
+            case "pause-cycles" -> {
+                Draws draws = Draws.stream(step.number(1), "pauses");
+                cluster.pauseCyclesBy(steps -> steps > 0 && draws.happens(0.4));
+            }
             case "failover" -> failOver();
             case "upgrade-from" -> {} // FeatureTrial runs it, since it adds checks.
             case "deferred-drain" -> new FailoverSteps(client, this::failOver).deferredDrain();

@@ -438,6 +438,9 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 5) {
             reservedLabels();
         }
+        if (seed % 5 == 1) {
+            steps.add(new Step(1, "pause-cycles " + seed % 1_000));
+        }
         if (seed % 7 == 5) {
             steps.addAll(new ShareDraw(draw).owner(draw.anyNode() + "," + draw.anyNode()));
         }

@@ -12,6 +12,7 @@ import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
 import io.stoker.model.PriceEvent;
 import io.stoker.scheduler.CycleLimits;
+import io.stoker.scheduler.CyclePause;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.Stillness;
@@ -19,6 +20,7 @@ import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Plans when something changed that may let a job start. While a plan is on its way through the
 /// journal none other is made: it would be made from the same state.
@@ -69,6 +71,7 @@ public final class SchedulingLoop implements Loop {
     private boolean dirty;
     private int plansInFlight;
     private long pausedUntil;
+    private transient @Nullable CyclePause pause;
 
     /// The first tick, the last one that was, and the next one that was asked for.
     private long firstTickAt;
@@ -310,10 +313,17 @@ public final class SchedulingLoop implements Loop {
                     // The commit judges at this time: the clock of an earlier leader may have been
                     // ahead.
                     Math.max(now, state.lastAt()),
-                    new CycleLimits(config.mostPlacementsPerPlan(), config.maxDecisionSteps()));
+                    new CycleLimits(
+                            config.mostPlacementsPerPlan(),
+                            config.maxDecisionSteps(),
+                            pause == null ? CyclePause.NEVER : pause));
         } catch (RuntimeException bug) {
             throw new PlanningFailure(bug);
         }
+    }
+
+    public void pauseCyclesBy(CyclePause value) {
+        pause = value;
     }
 
     public ImageGate images() {

@@ -16,6 +16,7 @@ import io.stoker.control.state.StateRestorer;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.scheduler.CyclePause;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +57,10 @@ public final class ControllerCore {
         /// controller ran}
         default long clockStepsPast(long at) {
             return 0;
+        }
+
+        default CyclePause cyclePause() {
+            return CyclePause.NEVER;
         }
 
         /// {@return a number other than 0 that no other timeline of any journal has}
@@ -273,6 +278,7 @@ public final class ControllerCore {
             return;
         }
         wakeAt = Long.MAX_VALUE;
+        brain.pauseCyclesBy(host.cyclePause());
         try {
             tell(now, new Input.Wake());
         } catch (PlanningFailure bug) {

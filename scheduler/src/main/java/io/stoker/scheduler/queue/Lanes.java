@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// work runs out. Soft state: after a failover a new round begins. Mutable, one writer.
 public final class Lanes {
     private static final int MIN_CHANGES_KEPT = 1_024;
+    private static final int PAUSES_PER_DOUBLING = 16;
 
     /// @param version that of the cluster once the last cycle's plan is carried out
     /// @param changed whether anything else happened since the round began
@@ -33,6 +34,7 @@ public final class Lanes {
     private boolean kept;
     private int listed;
     private long walks;
+    private int pauses;
 
     /// A job joined or left the shape, or changed its rank.
     void changed(Shape shape) {
@@ -105,6 +107,21 @@ public final class Lanes {
         shape.entry.lane.count(shape.key, 1);
         shape.firstPriority = shape.jobs.first().priority();
         listed++;
+    }
+
+    /// {@return how often the work before a pause has doubled} Jobs can arrive faster than short
+    /// cycles reach them, so it grows until a cycle runs to its end.
+    public int doublings() {
+        return Math.min(pauses / PAUSES_PER_DOUBLING, Integer.SIZE);
+    }
+
+    /// @param advanced false if the next cycle must do this one's work again
+    public void paused(boolean advanced) {
+        pauses += advanced ? 1 : PAUSES_PER_DOUBLING;
+    }
+
+    public void notPaused() {
+        pauses = 0;
     }
 
     /// {@return a number that no walk through the lanes has had}

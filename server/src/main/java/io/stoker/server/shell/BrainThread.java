@@ -14,6 +14,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.edge.ClockSteps;
 import io.stoker.raft.api.JournalException;
+import io.stoker.scheduler.CyclePause;
 import io.stoker.scheduler.explain.PlanNotes;
 import io.stoker.server.change.ChangedResource;
 import io.stoker.server.history.Recorder;
@@ -456,6 +457,13 @@ final class BrainThread {
     }
 
     private final class Host implements ControllerCore.Host {
+        @Override
+        public CyclePause cyclePause() {
+            return isLarge()
+                    ? steps -> PlanningPace.pauses(steps, callers.get() > 0)
+                    : CyclePause.NEVER;
+        }
+
         @Override
         public long newTimelineId() {
             return UUID.randomUUID().getLeastSignificantBits();

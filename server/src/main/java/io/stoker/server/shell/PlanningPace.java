@@ -9,6 +9,9 @@ final class PlanningPace {
 
     private static final long MAX_DELAY_NANOS = 200_000_000;
 
+    /// What a cycle does before it pauses, so that it gets on under a steady stream of requests.
+    private static final long SLICE_STEPS = 2_000;
+
     private long dueSinceNanos;
     private boolean due;
 
@@ -19,6 +22,10 @@ final class PlanningPace {
             dueSinceNanos = now;
         }
         return requestsOpen ? dueSinceNanos + MAX_DELAY_NANOS - now : 0;
+    }
+
+    static boolean pauses(long steps, boolean requestsOpen) {
+        return requestsOpen && steps >= SLICE_STEPS;
     }
 
     void ran() {

@@ -11,6 +11,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.StateImage;
+import io.stoker.scheduler.CyclePause;
 import io.stoker.simulator.engine.EventQueue;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.fleet.FleetPort;
@@ -344,6 +345,11 @@ public final class SimulatedCluster {
     /// {@return whether the horizon ended the run}
     public boolean horizonReached() {
         return horizonReached;
+    }
+
+    /// Ends scheduling cycles early, as requests do on a live controller; until the next failover.
+    public void pauseCyclesBy(CyclePause pause) {
+        brain.pauseCyclesBy(pause);
     }
 
     /// {@return the brain's state, for reading}
