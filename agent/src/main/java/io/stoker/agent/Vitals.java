@@ -27,6 +27,7 @@ import io.stoker.model.health.NodeCheckBuilder;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.NotReady;
+import io.stoker.protocol.health.ChangedReadings;
 import io.stoker.protocol.proto.ToAgent;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,7 @@ final class Vitals implements AutoCloseable {
     private final Uptime uptime = new Uptime();
     private final GpuJudge judge;
     private final Outsiders outsiders = new Outsiders();
+    private final ChangedReadings changed = new ChangedReadings();
     private final UseReports use;
     private final Supplier<Set<WorkerKey>> running;
     private final SiteChecks checks;
@@ -168,6 +170,11 @@ final class Vitals implements AutoCloseable {
                 : running.get().isEmpty() || use.meters().missesAny(running.get())
                         ? -1
                         : use.meters().heldMask();
+    }
+
+    /// Only the agent's own thread asks.
+    ChangedReadings changed() {
+        return changed;
     }
 
     UseReports use() {

@@ -89,6 +89,7 @@ final class Wire {
                 progress.repeat();
                 vitals.repeat();
                 vitals.use().repeat();
+                vitals.changed().repeat();
                 out.setRegister(register(hello, speaker));
             }
             case Message.Heartbeat heartbeat ->
@@ -248,7 +249,8 @@ final class Wire {
         vitals.use().describe(out);
         progress.take().forEach(one -> out.addProgress(encode(one)));
         progress.joined().forEach(key -> out.addJoined(encode(key)));
-        readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));
+        out.addAllGpus(
+                vitals.changed().toSend(readings.gpus().stream().map(Wire::encode).toList()));
         vitals.news(heartbeat.waits(), stalls)
                 .ifPresent(health ->
                         out.setHealth(FindingCodec.encode(health.findings()))
