@@ -16,6 +16,7 @@ import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -129,6 +130,7 @@ public final class BigGangBenchmark implements Benchmark {
             Submissions.send(cluster, 0, WARM_UP_JOBS, _ -> SMALL_JOB, i -> i * 10_000_000L);
             List<Double> answers = new ArrayList<>();
             double before = cluster.cpuSeconds();
+            double ownCpu = LiveCluster.ownCpuSeconds();
             long began = System.nanoTime();
             LiveCluster.json(
                     link.post(
@@ -138,6 +140,7 @@ public final class BigGangBenchmark implements Benchmark {
             submitUntil(() -> nodes.acknowledged.get() >= workers, link, answers);
             double wall = (System.nanoTime() - began) / 1e9;
             double cpu = cluster.cpuSeconds() - before;
+            ownCpu = LiveCluster.ownCpuSeconds() - ownCpu;
             double startBytes = nodes.bytes.getAndSet(0);
             Objects.requireNonNull(nodes.failures.get(workers / 2)).run();
             submitUntil(() -> nodes.told.size() >= workers, link, answers);
@@ -161,7 +164,13 @@ public final class BigGangBenchmark implements Benchmark {
                                     "submitP50Millis",
                                     millis.p50(),
                                     "submitP99Millis",
-                                    millis.p99())));
+                                    millis.p99(),
+                                    "submitMaxMillis",
+                                    Collections.max(answers),
+                                    "submissions",
+                                    answers.size(),
+                                    "generatorCores",
+                                    ownCpu / wall)));
         }
     }
 

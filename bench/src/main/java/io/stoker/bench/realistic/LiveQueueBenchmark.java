@@ -55,7 +55,8 @@ public final class LiveQueueBenchmark implements Benchmark {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("nodes", "12500");
         defaults.put("queued", "100000");
-        defaults.put("policy", "multifactor");
+        defaults.put("policy", "default");
+        defaults.put("telemetryEvery", "0");
         defaults.put("mix", "gpus");
         defaults.put("backlog", "mixed");
         defaults.put("seed", "1");
@@ -152,6 +153,7 @@ public final class LiveQueueBenchmark implements Benchmark {
     public BenchResult run(Parameters parameters) throws IOException, InterruptedException {
         Load load = Load.of(parameters);
         PolicySpec policy = parameters.choice("policy", PolicySet.class).spec();
+        int readingsEvery = parameters.whole("telemetryEvery", 0, 1_000);
         try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 0);
                 StandInWorkers workers = new StandInWorkers();
                 ManyAgents agents =
@@ -168,7 +170,7 @@ public final class LiveQueueBenchmark implements Benchmark {
                             .daemon()
                             .start(() -> {
                                 while (!Thread.currentThread().isInterrupted()) {
-                                    agents.speak(0, HEARTBEAT_MILLIS, true);
+                                    agents.speak(0, HEARTBEAT_MILLIS, readingsEvery);
                                 }
                             });
             try {
@@ -255,11 +257,13 @@ public final class LiveQueueBenchmark implements Benchmark {
         int end = load.after(first, parameters.whole("seconds"));
         StandInWorkers.Counts before = workers.counts();
         double cpu = cluster.cpuSeconds();
+        double ownCpu = LiveCluster.ownCpuSeconds();
         long start = System.nanoTime();
         double[] millis =
                 Submissions.send(cluster, first, end, load::jobFile, i -> load.dueNanos(first, i));
         double wall = (System.nanoTime() - start) / 1e9;
         cpu = cluster.cpuSeconds() - cpu;
+        ownCpu = LiveCluster.ownCpuSeconds() - ownCpu;
         StandInWorkers.Counts after = workers.counts();
         JsonNode summary = summary(cluster);
         Distribution answers = Distribution.of(millis);
@@ -287,6 +291,8 @@ public final class LiveQueueBenchmark implements Benchmark {
                         pollers.answers(),
                         "controllerCores",
                         cpu / wall,
+                        "generatorCores",
+                        ownCpu / wall,
                         "scrapeMillis",
                         cluster.scrapeMillis(),
                         "liveHeapMib",

@@ -4,6 +4,8 @@ import io.stoker.model.PolicySpec;
 
 /// The combinations of policies that are compared.
 public enum PolicySet {
+    /// That of a new cluster.
+    DEFAULT,
     /// The baseline: `order=priority`.
     PRIORITY,
     /// `order=priority backfill=easy`.
@@ -21,6 +23,7 @@ public enum PolicySet {
     public PolicySpec spec() {
         PolicySpec priority = PolicySpec.DEFAULT.withOrder("priority");
         return switch (this) {
+            case DEFAULT -> PolicySpec.NEW_CLUSTER;
             case PRIORITY -> priority;
             case EASY -> priority.withBackfill("easy");
             case MULTIFACTOR ->

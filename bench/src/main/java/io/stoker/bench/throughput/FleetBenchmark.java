@@ -39,7 +39,7 @@ public final class FleetBenchmark implements Benchmark {
         defaults.put("gpus", "8");
         defaults.put("aggregators", "1");
         defaults.put("heartbeatMillis", "1000");
-        defaults.put("telemetryEvery", "1");
+        defaults.put("telemetryEvery", "0");
         defaults.put("warmUp", "10");
         defaults.put("rounds", "20");
         defaults.put("silent", "1250");
@@ -54,7 +54,7 @@ public final class FleetBenchmark implements Benchmark {
         int rounds = parameters.whole("rounds");
         int warmUp = parameters.whole("warmUp");
         long period = parameters.whole("heartbeatMillis");
-        int every = Math.max(1, parameters.whole("telemetryEvery"));
+        int every = parameters.whole("telemetryEvery", 0, 1_000);
         try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 1);
                 ManyAgents agents =
                         new ManyAgents(
@@ -65,13 +65,14 @@ public final class FleetBenchmark implements Benchmark {
                                 Math.max(60_000, 10 * period),
                                 parameters.whole("aggregators") > 0)) {
             for (int round = 0; round < warmUp; round++) {
-                agents.speak(0, period, round % every == 0);
+                agents.speak(0, period, every);
             }
             double cpuBefore = cluster.cpuSeconds();
+            double ownCpu = LiveCluster.ownCpuSeconds();
             long answered = agents.answers();
             long start = System.nanoTime();
             for (int round = 0; round < rounds; round++) {
-                agents.speak(0, period, round % every == 0);
+                agents.speak(0, period, every);
             }
             double wall = (System.nanoTime() - start) / 1e9;
             double cpu = cluster.cpuSeconds() - cpuBefore;
@@ -89,6 +90,8 @@ public final class FleetBenchmark implements Benchmark {
                             cpu / wall,
                             "coresAtFullRate",
                             cpu / answered * nodes * 1_000 / period,
+                            "generatorCores",
+                            (LiveCluster.ownCpuSeconds() - ownCpu) / wall,
                             "liveHeapMib",
                             cluster.liveHeapMib()));
             int silent = Math.min(parameters.whole("silent"), nodes);
@@ -108,7 +111,7 @@ public final class FleetBenchmark implements Benchmark {
         long after = 0;
         long until = System.currentTimeMillis() + PATIENCE_MILLIS;
         for (int round = 0; seen < silent && System.currentTimeMillis() < until; round++) {
-            agents.speak(silent, period, round % every == 0);
+            agents.speak(silent, period, every);
             JsonNode page;
             do {
                 try (HttpLink link = cluster.connect()) {

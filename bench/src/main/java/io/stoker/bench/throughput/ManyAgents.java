@@ -11,6 +11,7 @@ import io.stoker.model.measure.WorkerTotal;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.UseCodec;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.health.ChangedReadings;
 import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
@@ -45,7 +46,10 @@ public final class ManyAgents implements AutoCloseable {
     /// One heartbeat in so many has the workers' measured use.
     private static final int TOTALS_EVERY = 10;
 
-    /// One node in so many has a finding; all repeat their findings with their telemetry.
+    /// One heartbeat in so many repeats the node's findings.
+    private static final int HEALTH_EVERY = 30;
+
+    /// One node in so many has a finding.
     private static final int FINDING_EVERY = 100;
 
     private static final List<Finding> FINDINGS =
@@ -153,8 +157,9 @@ public final class ManyAgents implements AutoCloseable {
 
     /// Has all nodes but the first `silent` ones speak once, spread over a period.
     ///
-    /// @param telemetry whether they say how their GPUs do
-    public void speak(int silent, long periodMillis, boolean telemetry) {
+    /// @param readingsEvery one heartbeat in so many has GPU readings; 0 for those that have
+    ///   changed, and 1 to act as agents of 0.4.0 do
+    public void speak(int silent, long periodMillis, int readingsEvery) {
         long start = System.nanoTime();
         sequence++;
         for (int i = silent; i < told.size(); i++) {
@@ -162,7 +167,7 @@ public final class ManyAgents implements AutoCloseable {
             if (due - System.nanoTime() > 1_000_000) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            send(i, silent, heartbeat(i, telemetry));
+            send(i, silent, heartbeat(i, readingsEvery));
             if ((told.size() - 1 - i) % Math.ceilDiv(told.size(), BUNDLES_A_PERIOD) == 0) {
                 bundles.forEach((node, bundle) ->
                         told.get(node).send(FromAgent.newBuilder().setHeartbeats(bundle).build()));
@@ -197,17 +202,17 @@ public final class ManyAgents implements AutoCloseable {
         }
     }
 
-    private Heartbeat.Builder heartbeat(int node, boolean telemetry) {
+    private Heartbeat.Builder heartbeat(int node, int readingsEvery) {
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(sequence)
                         .setCpuUtilizationRatio(0.4)
                         .setMemoryUsedBytes(200L << 30);
-        if (telemetry) {
+        if (sequence == 1 || (node + sequence) % HEALTH_EVERY == 0) {
             out.setHealth(FindingCodec.encode(node % FINDING_EVERY == 0 ? FINDINGS : List.of()));
         }
         // As with a job on each GPU.
-        for (int gpu = 0; telemetry && (node + sequence) % TOTALS_EVERY == 0 && gpu < gpus; gpu++) {
+        for (int gpu = 0; (node + sequence) % TOTALS_EVERY == 0 && gpu < gpus; gpu++) {
             out.addTotals(
                     UseCodec.encode(
                             new WorkerTotal(
@@ -216,22 +221,34 @@ public final class ManyAgents implements AutoCloseable {
                                     gpu,
                                     new MeasuredUse(1_000_000 * sequence, 0, 640 * sequence))));
         }
-        for (int gpu = 0; telemetry && gpu < gpus; gpu++) {
-            out.addGpus(
-                    GpuTelemetry.newBuilder()
-                            .setIndex(gpu)
-                            .setAvailable(true)
-                            .setUtilizationRatio(0.9 + gpu / 100.0)
-                            .setMemoryUsedBytes((60L << 30) + sequence)
-                            .setTemperatureCelsius(60 + sequence % 9)
-                            .setPowerWatts(640 + sequence % 50)
-                            .setEnergyMillijoules(sequence * 640_000));
+        if (readingsEvery == 0) {
+            out.addAllGpus(told.get(node).changed.toSend(readings(sequence + node)));
+        } else if (sequence % readingsEvery == 0) {
+            out.addAllGpus(readings(sequence + node));
         }
         return out;
     }
 
+    private List<GpuTelemetry> readings(long second) {
+        List<GpuTelemetry> readings = new ArrayList<>();
+        for (int gpu = 0; gpu < gpus; gpu++) {
+            readings.add(
+                    GpuTelemetry.newBuilder()
+                            .setIndex(gpu)
+                            .setAvailable(true)
+                            .setUtilizationRatio(0.9 + gpu / 100.0)
+                            .setMemoryUsedBytes((60L << 30) + second)
+                            .setTemperatureCelsius(60 + second % 9)
+                            .setPowerWatts(640 + second % 50)
+                            .setEnergyMillijoules(second * 640_000)
+                            .build());
+        }
+        return readings;
+    }
+
     private final class Answers implements StreamObserver<ToAgent> {
         private final CountDownLatch registered;
+        private final ChangedReadings changed = new ChangedReadings();
         private volatile Optional<Seal> seal = Optional.empty();
         private volatile HeartbeatSeen duty = HeartbeatSeen.getDefaultInstance();
 
