@@ -477,6 +477,11 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public void wantEstimates() {
+        all.wantEstimates();
+    }
+
+    @Override
     public Optional<StartEstimate> estimate(long jobId) {
         return all.estimate(jobId);
     }

@@ -2,10 +2,10 @@ package io.stoker.server.http;
 
 import static io.stoker.api.ApiVersion.V1;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.api.ListMetadata;
 import io.stoker.api.Page;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -163,7 +163,20 @@ public final class Listing {
                         rest.total(),
                         Long.toString(index),
                         warning.orElse(null));
-        return reply(new Page<>(V1, kind, metadata, page.stream().map(shape).toList()));
+        // Each item is shaped when it is written, so that only one is in memory.
+        List<Record> items =
+                new AbstractList<>() {
+                    @Override
+                    public Record get(int at) {
+                        return shape.apply(page.get(at));
+                    }
+
+                    @Override
+                    public int size() {
+                        return page.size();
+                    }
+                };
+        return reply(new Page<>(V1, kind, metadata, items));
     }
 
     /// {@return the reply for a list, whose `items` have only the fields that the query asks for}
@@ -171,8 +184,7 @@ public final class Listing {
         if (projection.isEmpty()) {
             return Reply.json(list);
         }
-        ObjectNode tree = (ObjectNode) Json.tree(list);
-        return Reply.json(200, tree.set("items", projection.get().of(tree.get("items"))));
+        return Reply.json(200, projection.get().ofItemsIn(list).applyTo(list));
     }
 
     /// {@return the items whose name contains the query's `q`, in any case}
@@ -186,7 +198,6 @@ public final class Listing {
     /// {@return the reply for one object, with only the fields that the query asks for}
     public static Reply one(Request request, Record value) {
         Optional<Projection> projection = Projection.of(request.query());
-        return Reply.json(
-                200, projection.isPresent() ? projection.get().of(Json.tree(value)) : value);
+        return Reply.json(200, projection.isPresent() ? projection.get().applyTo(value) : value);
     }
 }

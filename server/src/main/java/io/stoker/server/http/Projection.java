@@ -1,11 +1,18 @@
 package io.stoker.server.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The fields that a caller asked for with `fields=metadata.name,status.state`.
 public final class Projection {
@@ -44,6 +51,60 @@ public final class Projection {
             at = next;
         }
         return true;
+    }
+
+    /// {@return a projection that keeps every component of a list, and these fields of its items}
+    Projection ofItemsIn(Record list) {
+        Projection outer = new Projection();
+        for (Property property : Property.all(list.getClass())) {
+            outer.children.put(
+                    property.name(), property.name().equals("items") ? this : new Projection());
+        }
+        return outer;
+    }
+
+    /// {@return what is left of a value once it is written} No other field is read.
+    JsonSerializable applyTo(Record value) {
+        return new JsonSerializable.Base() {
+            @Override
+            public void serialize(JsonGenerator out, SerializerProvider serializers)
+                    throws IOException {
+                write(value, out, serializers);
+            }
+
+            @Override
+            public void serializeWithType(
+                    JsonGenerator out, SerializerProvider serializers, TypeSerializer type)
+                    throws IOException {
+                serialize(out, serializers);
+            }
+        };
+    }
+
+    private void write(@Nullable Object value, JsonGenerator out, SerializerProvider serializers)
+            throws IOException {
+        if (children.isEmpty() || value == null) {
+            serializers.defaultSerializeValue(value, out);
+        } else if (value instanceof Record owner) {
+            out.writeStartObject();
+            for (Map.Entry<String, Projection> child : children.entrySet()) {
+                for (Property property : Property.all(owner.getClass())) {
+                    if (property.name().equals(child.getKey()) && property.isPresentIn(owner)) {
+                        out.writeFieldName(property.name());
+                        child.getValue().write(property.valueIn(owner), out, serializers);
+                    }
+                }
+            }
+            out.writeEndObject();
+        } else if (value instanceof Collection<?> items) {
+            out.writeStartArray();
+            for (Object item : items) {
+                write(item, out, serializers);
+            }
+            out.writeEndArray();
+        } else {
+            serializers.defaultSerializeValue(of(Json.tree(value)), out);
+        }
     }
 
     /// {@return what is left of the value}

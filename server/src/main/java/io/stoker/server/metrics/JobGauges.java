@@ -3,13 +3,11 @@ package io.stoker.server.metrics;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
-import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.WorkerImage;
-import io.stoker.model.feature.PodJob;
 import io.stoker.server.view.Views;
+import java.lang.ref.SoftReference;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +31,9 @@ final class JobGauges {
     private final InfoSeries queueInfo;
     private final Gauge allocated;
     private final InfoSeries nodeJob;
+
+    /// Soft, because it keeps old images alive once nobody scrapes.
+    private SoftReference<JobCounts> kept = new SoftReference<>(null);
 
     JobGauges(PrometheusRegistry registry) {
         jobs =
@@ -102,42 +103,58 @@ final class JobGauges {
                         "queue");
     }
 
-    private static final class Sums {
-        private final int[] states = new int[JobState.values().length];
-        private final Map<String, Integer> reasons = new LinkedHashMap<>();
-        private final Map<String, Long> wantedMilli = new LinkedHashMap<>();
-        private final Map<String, Long> heldMilli = new LinkedHashMap<>();
-        private long largestMilli;
-        private long oldestQueuedAt = Long.MAX_VALUE;
-        private int held;
-        private int ready;
-    }
-
     void look(Views views, long now) {
-        Map<String, Sums> byQueue = new LinkedHashMap<>();
-        for (QueueSpec queue : views.queues()) {
-            byQueue.put(queue.name(), new Sums());
-        }
+        JobCounts counts = kept.get() instanceof JobCounts known ? known : new JobCounts();
+        // Sums that a failed update has left are never used.
+        kept.clear();
+        counts.update(views);
+        kept = new SoftReference<>(counts);
         clear();
-        int reasons = 0;
-        int joins = 0;
-        for (JobImage job : views.jobs()) {
-            Sums sums = byQueue.computeIfAbsent(job.spec().queue(), ignored -> new Sums());
-            int waiting = waiting(job);
-            sums.states[stateOf(job).ordinal()] += job.tasks().isEmpty() ? 1 : waiting;
-            if (waiting > 0) {
-                String reason = reasons++ < MOST_REASONS ? reason(views, job) : "other";
-                waiting(sums, job, reason, waiting);
-            }
-            if (!job.attempts().isEmpty()) {
-                joins += holding(views, sums, job, joins);
-            }
-        }
         for (QueueSpec queue : views.queues()) {
             info(queue);
+            if (!counts.byQueue.containsKey(queue.name())) {
+                show(queue.name(), new JobCounts.Sums(), now);
+            }
         }
-        byQueue.forEach((queue, sums) -> show(queue, sums, now));
+        counts.byQueue.forEach((queue, sums) -> show(queue, sums, now));
+        showReasons(views, counts);
+        showJoins(counts);
         queueInfo.show();
+    }
+
+    /// Reasons change with each scheduling cycle, so they are not kept.
+    private void showReasons(Views views, JobCounts counts) {
+        Map<String, Map<String, Integer>> byQueue = new LinkedHashMap<>();
+        counts.waiting.values().stream()
+                .limit(MOST_REASONS)
+                .forEach(job ->
+                        byQueue.computeIfAbsent(job.spec().queue(), _ -> new LinkedHashMap<>())
+                                .merge(reason(views, job), JobCounts.waiting(job), Integer::sum));
+        counts.byQueue.forEach((queue, sums) -> {
+            int others = sums.states[JobState.PENDING.ordinal()];
+            for (var reason : byQueue.getOrDefault(queue, Map.of()).entrySet()) {
+                pending.labelValues(queue, reason.getKey()).set(reason.getValue());
+                others -= reason.getValue();
+            }
+            if (others > 0) {
+                pending.labelValues(queue, "other").set(others);
+            }
+        });
+    }
+
+    private void showJoins(JobCounts counts) {
+        int joins = 0;
+        for (JobCounts.Holder holder : counts.holders.values()) {
+            String id = Long.toString(holder.jobId());
+            for (JobCounts.Place place : holder.places()) {
+                if (place.node().isPresent() && joins++ < MOST_JOINS) {
+                    nodeJob.add(place.node().get(), id, id, holder.queue());
+                }
+            }
+            if (joins >= MOST_JOINS) {
+                break;
+            }
+        }
         nodeJob.show();
     }
 
@@ -159,56 +176,6 @@ final class JobGauges {
         }
     }
 
-    private static JobState stateOf(JobImage job) {
-        return job.tasks().isEmpty() ? job.state() : JobState.PENDING;
-    }
-
-    /// {@return how many waiting jobs this stands for}: an array stands for its tasks that have no
-    /// record of their own.
-    private static int waiting(JobImage job) {
-        return job.tasks()
-                .map(tasks -> job.spec().array().orElseThrow().count() - tasks.left().size())
-                .orElse(job.state() == JobState.PENDING ? 1 : 0);
-    }
-
-    private static void waiting(Sums sums, JobImage job, String reason, int jobs) {
-        sums.reasons.merge(reason, jobs, Integer::sum);
-        String type =
-                job.spec().worker().gpus().types().isEmpty()
-                        ? "any"
-                        : job.spec().worker().gpus().types().getFirst();
-        long milli = job.spec().totalGpuMilli();
-        sums.wantedMilli.merge(type, milli * jobs, Long::sum);
-        sums.largestMilli = Math.max(sums.largestMilli, milli);
-        sums.oldestQueuedAt = Math.min(sums.oldestQueuedAt, job.queuedAt());
-        boolean isHeld = !job.heldBy().isEmpty();
-        sums.held += isHeld ? jobs : 0;
-        sums.ready += !isHeld && job.pausedUntil() == 0 && !PodJob.waits(job.spec()) ? jobs : 0;
-    }
-
-    private int holding(Views views, Sums sums, JobImage job, int joinsSoFar) {
-        int joins = 0;
-        AttemptImage newest = job.attempts().getLast();
-        for (WorkerImage worker : newest.workers()) {
-            if (!worker.holding()) {
-                continue;
-            }
-            var node = views.node(worker.allocation().nodeId());
-            int first = worker.allocation().chargedGpu();
-            String type =
-                    node.filter(one -> first < one.spec().gpus().size())
-                            .map(one -> one.spec().gpus().get(first).type())
-                            .orElse("none");
-            sums.heldMilli.merge(type, (long) worker.allocation().gpuMilli(), Long::sum);
-            if (node.isPresent() && joinsSoFar + joins < MOST_JOINS) {
-                String id = Long.toString(job.id());
-                nodeJob.add(node.get().spec().name(), id, id, job.spec().queue());
-                joins++;
-            }
-        }
-        return joins;
-    }
-
     private void info(QueueSpec queue) {
         int slash = queue.name().lastIndexOf('/');
         String parent = slash < 0 ? "" : queue.name().substring(0, slash);
@@ -217,19 +184,19 @@ final class JobGauges {
         queueInfo.add(queue.name(), parent, root, Boolean.toString(queue.paused()));
     }
 
-    private void show(String queue, Sums sums, long now) {
+    private void show(String queue, JobCounts.Sums sums, long now) {
         for (JobState state : JobState.values()) {
             jobs.labelValues(queue, state.name().toLowerCase(Locale.ROOT))
                     .set(sums.states[state.ordinal()]);
         }
-        sums.reasons.forEach((reason, count) -> pending.labelValues(queue, reason).set(count));
-        sums.wantedMilli.forEach(
-                (type, milli) -> pendingGpus.labelValues(queue, type).set(milli / 1000.0));
-        sums.heldMilli.forEach(
-                (type, milli) -> allocated.labelValues(queue, type).set(milli / 1000.0));
-        largestGang.labelValues(queue).set(sums.largestMilli / 1000.0);
-        boolean none = sums.oldestQueuedAt == Long.MAX_VALUE;
-        oldest.labelValues(queue).set(none ? 0 : Math.max(0, now - sums.oldestQueuedAt) / 1000.0);
+        sums.wanted.forEach(
+                (type, all) -> pendingGpus.labelValues(queue, type).set(all.gpuMilli() / 1000.0));
+        sums.allocated.forEach(
+                (type, all) -> allocated.labelValues(queue, type).set(all.gpuMilli() / 1000.0));
+        boolean none = sums.sizes.isEmpty();
+        largestGang.labelValues(queue).set(none ? 0 : sums.sizes.lastKey() / 1000.0);
+        oldest.labelValues(queue)
+                .set(none ? 0 : Math.max(0, now - sums.queuedAt.firstKey()) / 1000.0);
         held.labelValues(queue, "user").set(sums.held);
         depth.labelValues(queue).set(sums.ready);
     }

@@ -11,8 +11,10 @@ import io.stoker.model.NodeState;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -32,7 +34,7 @@ final class NodeGauges {
     private final Gauge busy;
     private final Counter capacity;
     private final Counter energy;
-    private final Map<Integer, Map<Integer, Long>> energySeen = new HashMap<>();
+    private Map<Integer, long[]> energySeen = Map.of();
     private long lookedAt;
 
     NodeGauges(PrometheusRegistry registry) {
@@ -105,10 +107,15 @@ final class NodeGauges {
 
     private record Kind(String type, String pool) {}
 
-    private static final class Readings {
-        private int count;
+    /// The GPUs of one kind.
+    private static final class Sums {
+        private final Map<String, int[]> realAndVirtualByState = new LinkedHashMap<>();
+        private int gpus;
+        private boolean measured;
+        private int utilizations;
         private double utilization;
         private long memoryBytes;
+        private long millijoules;
     }
 
     void look(Views views, long now) {
@@ -116,9 +123,9 @@ final class NodeGauges {
                 new Gauge[] {gpus, nodes, agents, quarantined, openFaults, memoryUsed, busy}) {
             gauge.clear();
         }
-        Map<Kind, Integer> present = new LinkedHashMap<>();
-        Map<Kind, Readings> readings = new LinkedHashMap<>();
-        energySeen.keySet().removeIf(id -> views.node(id).isEmpty());
+        Map<Kind, Sums> kinds = new LinkedHashMap<>();
+        Map<Integer, long[]> energyBefore = energySeen;
+        energySeen = HashMap.newHashMap(energyBefore.size());
         int total = views.nodes().size();
         for (NodeImage node : views.nodes()) {
             String pool = word(node.spec().realm());
@@ -131,55 +138,83 @@ final class NodeGauges {
                                 : node.spec().gpus().getFirst().type();
                 info.add(node.spec().name(), node.spec().rack(), node.spec().block(), pool, type);
             }
-            for (int i = 0; i < node.spec().gpus().size(); i++) {
-                GpuSpec gpu = node.spec().gpus().get(i);
-                gpus.labelValues(
-                                gpu.type(),
-                                pool,
-                                gpuState(node, i),
-                                Boolean.toString(gpu.virtual()))
-                        .inc();
-                present.merge(new Kind(gpu.type(), pool), 1, Integer::sum);
+            Sums[] ofGpu = count(node, pool, kinds);
+            long[] seen = energyBefore.get(node.id());
+            if (seen == null || seen.length != ofGpu.length) {
+                seen = new long[ofGpu.length];
+                Arrays.fill(seen, -1);
             }
-            telemetry(views, node, readings);
+            energySeen.put(node.id(), seen);
+            telemetry(views.telemetry(node.id()), ofGpu, seen);
         }
         info.show();
         faults(views);
-        grow(present, now);
-        readings.forEach((kind, sum) -> {
-            memoryUsed.labelValues(kind.type(), kind.pool()).set(sum.memoryBytes);
-            if (sum.count > 0) {
-                busy.labelValues(kind.type(), kind.pool()).set(sum.utilization / sum.count);
-            }
-        });
+        double seconds = lookedAt == 0 ? 0 : Math.max(0, now - lookedAt) / 1000.0;
+        lookedAt = now;
+        kinds.forEach((kind, sums) -> show(kind, sums, seconds));
     }
 
-    private void telemetry(Views views, NodeImage node, Map<Kind, Readings> readings) {
-        for (GpuReading reading : views.telemetry(node.id())) {
-            if (!reading.available() || reading.index() >= node.spec().gpus().size()) {
+    /// {@return the sums that each of the node's GPUs was added to}
+    private static Sums[] count(NodeImage node, String pool, Map<Kind, Sums> kinds) {
+        List<GpuSpec> specs = node.spec().gpus();
+        Sums[] ofGpu = new Sums[specs.size()];
+        for (int i = 0; i < ofGpu.length; i++) {
+            GpuSpec gpu = specs.get(i);
+            ofGpu[i] =
+                    i > 0 && gpu.type().equals(specs.get(i - 1).type())
+                            ? ofGpu[i - 1]
+                            : kinds.computeIfAbsent(new Kind(gpu.type(), pool), _ -> new Sums());
+            ofGpu[i].gpus++;
+            int[] counts =
+                    ofGpu[i].realAndVirtualByState.computeIfAbsent(
+                            gpuState(node, i), _ -> new int[2]);
+            counts[gpu.virtual() ? 1 : 0]++;
+        }
+        return ofGpu;
+    }
+
+    /// @param energy each GPU's counter at the last scrape, or -1; it is overwritten
+    private static void telemetry(List<GpuReading> readings, Sums[] ofGpu, long[] energy) {
+        for (GpuReading reading : readings) {
+            int gpu = reading.index();
+            if (!reading.available() || gpu < 0 || gpu >= ofGpu.length) {
                 continue;
             }
-            Kind kind =
-                    new Kind(
-                            node.spec().gpus().get(reading.index()).type(),
-                            word(node.spec().realm()));
-            Readings sum = readings.computeIfAbsent(kind, ignored -> new Readings());
+            Sums sum = ofGpu[gpu];
+            sum.measured = true;
             if (reading.utilizationRatio() >= 0) {
-                sum.count++;
+                sum.utilizations++;
                 sum.utilization += reading.utilizationRatio();
             }
             sum.memoryBytes += Math.max(0, reading.memoryUsedBytes());
-            if (reading.energyMillijoules() < 0) {
-                continue;
+            if (reading.energyMillijoules() >= 0) {
+                sum.millijoules +=
+                        energy[gpu] < 0
+                                ? 0
+                                : Math.max(0, reading.energyMillijoules() - energy[gpu]);
+                energy[gpu] = reading.energyMillijoules();
             }
-            Long before =
-                    energySeen
-                            .computeIfAbsent(node.id(), _ -> new HashMap<>())
-                            .put(reading.index(), reading.energyMillijoules());
-            if (before != null && reading.energyMillijoules() > before) {
-                energy.labelValues(kind.type(), kind.pool())
-                        .inc((reading.energyMillijoules() - before) / 1000.0);
+        }
+    }
+
+    private void show(Kind kind, Sums sums, double seconds) {
+        sums.realAndVirtualByState.forEach((state, counts) -> {
+            for (int i = 0; i < counts.length; i++) {
+                if (counts[i] > 0) {
+                    gpus.labelValues(kind.type(), kind.pool(), state, Boolean.toString(i == 1))
+                            .set(counts[i]);
+                }
             }
+        });
+        capacity.labelValues(kind.type(), kind.pool()).inc(sums.gpus * seconds);
+        if (sums.measured) {
+            memoryUsed.labelValues(kind.type(), kind.pool()).set(sums.memoryBytes);
+        }
+        if (sums.utilizations > 0) {
+            busy.labelValues(kind.type(), kind.pool()).set(sums.utilization / sums.utilizations);
+        }
+        if (sums.millijoules > 0) {
+            energy.labelValues(kind.type(), kind.pool()).inc(sums.millijoules / 1000.0);
         }
     }
 
@@ -193,13 +228,6 @@ final class NodeGauges {
                 }
             }
         }
-    }
-
-    private void grow(Map<Kind, Integer> present, long now) {
-        double seconds = lookedAt == 0 ? 0 : Math.max(0, now - lookedAt) / 1000.0;
-        lookedAt = now;
-        present.forEach((kind, count) ->
-                capacity.labelValues(kind.type(), kind.pool()).inc(count * seconds));
     }
 
     private static String state(NodeImage node) {

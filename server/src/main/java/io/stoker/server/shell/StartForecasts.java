@@ -6,6 +6,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Periodic;
 import io.stoker.server.view.ViewStore;
+import io.stoker.server.view.Views;
 import java.util.Collection;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps estimates of all waiting jobs' starts fresh, on a thread of its own: again when the state
 /// has changed, and never for more than one part in [#REST] of the time.
+///
+/// A large cluster gets them only while somebody reads them. A small one always does, because the
+/// calibration learns from them.
 public final class StartForecasts implements AutoCloseable {
 
     /// With more waiting jobs than this none is estimated in advance.
@@ -29,11 +33,17 @@ public final class StartForecasts implements AutoCloseable {
     private static final long MAX_AGE_MILLIS = 30_000;
     private static final int LARGE_GANG = 1_000;
 
+    /// With more nodes and unfinished jobs than this, a forecast needs a recent reader.
+    public static final int MAX_SIZE_UNREAD = 2_000;
+
+    private static final long READER_MILLIS = 600_000;
+
     private final LiveShell shell;
     private final Thread thread;
     private long seenIndex = -1;
     private long madeAt;
     private long putOffUntil;
+    private long neededUntil;
 
     private StartForecasts(LiveShell shell) {
         this.shell = shell;
@@ -74,8 +84,10 @@ public final class StartForecasts implements AutoCloseable {
         if (!views.ready() || index == seenIndex && shell.now() - madeAt < MAX_AGE_MILLIS) {
             return;
         }
-        long waiting = views.jobs().stream().filter(job -> job.state() == JobState.PENDING).count();
-        if (waiting == 0 || waiting > MOST_WAITING) {
+        if (views.takeEstimatesWanted()) {
+            neededUntil = shell.now() + READER_MILLIS;
+        }
+        if (!isNeeded(views, shell.now() < neededUntil)) {
             views.estimated(java.util.Map.of());
             return;
         }
@@ -92,6 +104,19 @@ public final class StartForecasts implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    public static boolean isNeeded(Views views, boolean hasReader) {
+        int size = views.nodes().size();
+        int waiting = 0;
+        for (JobImage job : views.jobs()) {
+            size += job.state().terminal() ? 0 : 1;
+            waiting += job.state() == JobState.PENDING ? 1 : 0;
+            if (waiting > MOST_WAITING || !hasReader && size > MAX_SIZE_UNREAD) {
+                return false;
+            }
+        }
+        return waiting > 0;
     }
 
     /// The start of a large gang needs the cores, and a forecast would play that start once more.

@@ -221,6 +221,7 @@ final class SlurmWords {
     /// {@return when it started, or is expected to; 0 when that is not known}
     static long startAt(JobImage job, Views views, long now) {
         if (job.state() == JobState.PENDING) {
+            views.wantEstimates();
             return views.estimate(job.id())
                     .map(estimate -> StartEstimate.notBefore(estimate.p50At(), now))
                     .orElse(0L);

@@ -52,6 +52,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -66,6 +67,7 @@ public final class ViewStore implements Views {
     private final WorkerWaits waits = new WorkerWaits();
     private final Waiters waiters = new Waiters(this::job);
     private final EstimateBoard estimates = new EstimateBoard();
+    private final AtomicBoolean estimatesWanted = new AtomicBoolean();
     private final EventRing ring = new EventRing(10_000, HeapUse.limit(32 << 20));
     private final ProgressHistory progress = new ProgressHistory();
     private static final int FORMER_NODES_KEPT = 10_000;
@@ -240,6 +242,16 @@ public final class ViewStore implements Views {
     /// Takes new estimates of when waiting jobs start.
     public void estimated(Map<Long, StartEstimate> byJob) {
         estimates.show(byJob, this::waits);
+    }
+
+    @Override
+    public void wantEstimates() {
+        estimatesWanted.set(true);
+    }
+
+    /// {@return whether somebody has wanted estimates since the last call}
+    public boolean takeEstimatesWanted() {
+        return estimatesWanted.getAndSet(false);
     }
 
     @Override

@@ -364,6 +364,9 @@ public interface Views {
     /// estimate and for jobs that do not wait}
     Optional<StartEstimate> estimate(long jobId);
 
+    /// Says that somebody looks at start estimates, which a large cluster makes only then.
+    void wantEstimates();
+
     /// {@return the first estimate that a waiting job was given: the one it is measured by}
     Optional<StartEstimate> firstEstimate(long jobId);
 

@@ -3,13 +3,17 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.shell.StartForecasts;
+import io.stoker.server.view.ViewStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
@@ -79,6 +83,24 @@ class EstimatesTest {
             assertThat(compared.at("/pinballSeconds/p50").asDouble()).isGreaterThan(1);
             assertThat(server.get("/metrics").body())
                     .contains("stoker_job_start_estimate_covered_total{covered=\"false\"");
+        }
+    }
+
+    @Test
+    void aLargeClusterIsForecastOnlyForAReader() {
+        ViewStore views = server.cluster.controller().viewStore();
+        server.untilState(server.submit(LONG), "RUNNING");
+        long waits = server.submit(LONG);
+        assertThat(StartForecasts.isNeeded(views, false)).isTrue();
+        for (int i = 0; i < StartForecasts.MAX_SIZE_UNREAD; i++) {
+            JobSpec held = JobSpec.named("held").withHeld(true);
+            server.cluster.ask(at -> new Command.SubmitJob(at, held, Optional.empty()));
+        }
+        assertThat(views.takeEstimatesWanted()).isFalse();
+        assertThat(StartForecasts.isNeeded(views, false)).isFalse();
+
+        try (StartForecasts _ = StartForecasts.start(server.cluster.controller())) {
+            server.until("/api/v1/jobs/" + waits, job -> job.at("/status/estimate").isObject());
         }
     }
 

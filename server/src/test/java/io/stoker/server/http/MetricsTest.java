@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -22,6 +23,7 @@ import io.stoker.model.feature.PodJob;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestServer.Got;
+import io.stoker.server.metrics.Metrics;
 import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,9 +36,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -106,6 +110,52 @@ class MetricsTest {
         assertThat(server.get("/metrics").body())
                 .contains("wait_seconds_count{priority_class=\"high\"")
                 .containsPattern("goodput\\w+_total\\{");
+    }
+
+    @Test
+    void countsThatAreKeptBetweenScrapesEqualAFreshCount() {
+        var random = new Random(7);
+        List<String> files =
+                List.of(
+                        "{\"run\":\"x\",\"gpus\":1}",
+                        "{\"run\":\"x\",\"gpus\":2,\"held\":true}",
+                        "{\"run\":\"x\",\"gpus\":1,\"workers\":2,\"queue\":\"other\"}",
+                        "{\"run\":\"x\",\"gpus\":1,\"array\":\"0-3\"}",
+                        "{\"run\":\"x\",\"held\":true}");
+        server.cluster.ask(at -> new Command.PutQueue(at, new QueueSpec("other", false), "ada"));
+        List<Long> ids = new ArrayList<>();
+        for (int step = 0; step < 40; step++) {
+            if (ids.isEmpty() || random.nextBoolean()) {
+                ids.add(server.submit(files.get(random.nextInt(files.size()))));
+            } else {
+                long id = ids.remove(random.nextInt(Math.min(2, ids.size())));
+                server.cluster.ask(at -> new Command.CancelJob(at, id, "ada", ""));
+            }
+            Views views = server.cluster.controller().views();
+            long index;
+            List<String> kept;
+            List<String> fresh;
+            do {
+                index = views.index();
+                kept = jobGauges(server.metrics);
+                try (Metrics other = Metrics.of(server.cluster.controller(), "1")) {
+                    fresh = jobGauges(other);
+                }
+                views.awaitListeners();
+            } while (index != views.index());
+
+            assertThat(kept).isNotEmpty().isEqualTo(fresh);
+        }
+    }
+
+    private List<String> jobGauges(Metrics metrics) {
+        String names =
+                "stoker_(jobs|jobs_held|pending_gpus|pending_largest_gang_gpus|scheduler_queue_depth"
+                        + "|queue_allocated_gpus|node_job_info)\\{.*";
+        return new String(metrics.page("", server.cluster.controller()).body(), UTF_8)
+                .lines()
+                .filter(line -> line.matches(names))
+                .toList();
     }
 
     @Test

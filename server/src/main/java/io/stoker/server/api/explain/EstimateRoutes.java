@@ -94,6 +94,7 @@ public final class EstimateRoutes implements ResourceApi {
 
     /// {@return when a waiting job is expected to start: the newest estimate, or one made now}
     private Optional<StartEstimate> start(long jobId) {
+        controller.views().wantEstimates();
         Optional<StartEstimate> known = controller.views().estimate(jobId);
         if (known.isPresent() && !known.get().isMissed(controller.now())) {
             return known;

@@ -46,6 +46,8 @@ public final class JobShape {
     /// Most node names in a list's entries.
     private static final int MOST_NAMES = 16;
 
+    private static final long NEW_JOB_MILLIS = 1_000;
+
     private final Views views;
     private final long now;
     private final String version;
@@ -88,6 +90,10 @@ public final class JobShape {
 
     private JobStatus status(JobImage job, boolean full) {
         boolean waits = waits(job);
+        // The reply to a submission is no reader: it cannot have an estimate yet.
+        if (waits && now - job.submittedAt() > NEW_JOB_MILLIS) {
+            views.wantEstimates();
+        }
         Set<String> nodes = nodeNames(job);
         return new JobStatus(
                 job.state().name(),
