@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 import warnings
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from . import _git, _platform, _upload
+from . import _archive, _git, _platform, _upload
 from ._discovery import find_servers
+from ._errors import ApiError
 from ._job import Job
 from ._transport import Transport, with_query
+
+_NO_UPLOAD = "sha256:" + "0" * 64
 
 
 class Client:
@@ -44,16 +48,27 @@ class Client:
 
     def apply(self, file: Mapping[str, Any] | None = None, /, *, idempotency_key: str = "", **keys: Any) -> Any:
         """Submits a job, workflow, schedule or service, and returns the controller's reply."""
-        document = self._resolve(_document(file, keys), send=True)
+        written = _document(file, keys)
+        check = functools.cache(lambda: self._check(written, idempotency_key))
+        document = self._resolve(written, lambda folder, user: self._upload(folder, user, check))
         path = with_query("/api/v1/jobs", {"user": _login_name()})
         reply = self._transport.request("POST", path, document, key=idempotency_key)
         for warning in reply.get("warnings") or []:
             warnings.warn(warning, stacklevel=2)
         return reply
 
+    def _check(self, written: dict[str, Any], idempotency_key: str) -> None:
+        """Fails as the submission would, and sends no folder."""
+        path = with_query("/api/v1/jobs", {"user": _login_name(), "dryRun": "true"})
+        try:
+            self._transport.request("POST", path, self._resolve(written, _checked), key=idempotency_key)
+        except ApiError as refused:
+            if refused.code != "idempotency_key_reused":  # The first submission had a real upload.
+                raise
+
     def estimate(self, file: Mapping[str, Any] | None = None, /, **keys: Any) -> Any:
         """Returns what would happen to a job. Nothing is submitted or uploaded."""
-        document = self._resolve(_document(file, keys), send=False)
+        document = self._resolve(_document(file, keys), lambda folder, user: _NO_UPLOAD)
         return self.request("POST", "/api/v1/estimates", document, user=_login_name())
 
     def job(self, id: int | str) -> Job:
@@ -74,8 +89,11 @@ class Client:
 
     def upload(self, folder: str | os.PathLike[str], *, user: str | None = None) -> str:
         """Sends a folder without what Git ignores, and returns an id that many jobs can name as their `upload`."""
+        return self._upload(folder, user, lambda: None)
+
+    def _upload(self, folder: str | os.PathLike[str], user: str | None, before_long_read: Callable[[], None]) -> str:
         target = with_query("/api/v1/uploads", {"user": user or _login_name()})
-        return _upload.upload(Path(folder).resolve(), lambda use: self._transport.tunnel(target, use))
+        return _upload.upload(Path(folder).resolve(), lambda use: self._transport.tunnel(target, use), before_long_read)
 
     def request(self, method: str, path: str, /, body: object = None, **query: object) -> Any:
         """Calls any route of the HTTP API. Returns parsed JSON, or the bytes of any other reply."""
@@ -83,7 +101,7 @@ class Client:
             raise ValueError(f"path: expected one such as /api/v1/nodes, found {path!r}")
         return self._transport.request(method.upper(), with_query(quote(path, safe="/?&=%+,:"), query), body)
 
-    def _resolve(self, file: Any, send: bool) -> Any:
+    def _resolve(self, file: Any, send: Callable[[str, str | None], str]) -> Any:
         """Replaces the keys that name local folders. What is malformed is left for the controller to explain."""
         if not isinstance(file, Mapping):
             return file
@@ -99,7 +117,7 @@ class Client:
         if workdir:
             job["workdir"] = workdir
         if upload and not re.fullmatch("sha256:[0-9a-f]{64}", upload):
-            job["upload"] = self.upload(upload, user=job.get("user")) if send else "sha256:" + "0" * 64
+            job["upload"] = send(upload, job.get("user"))
             if file.get("kind") != "Service":  # A new commit would restart its replicas.
                 _add(job, "env", _git.commit_variables(Path(upload)))
         elif workdir and not upload and not workdir.startswith("/"):
@@ -113,6 +131,11 @@ def _document(file: Mapping[str, Any] | None, keys: dict[str, Any]) -> dict[str,
     if file is not None and not isinstance(file, Mapping):
         raise TypeError(f"expected the keys of a job file, found {file!r}; pass a dict, or run='COMMAND'")
     return {key: value for key, value in {**(file or {}), **keys}.items() if value is not None}
+
+
+def _checked(folder: str, user: str | None) -> str:
+    _upload.check(_archive.list_folder(Path(folder).resolve()))
+    return _NO_UPLOAD
 
 
 def _path(value: object) -> str:

@@ -83,7 +83,7 @@ class Job:
         After `timeout` seconds it raises `TimeoutError`, and the job keeps running.
         """
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
-        path = with_query(self._path, {"fields": "status.state,status.message"})
+        path = with_query(self._path, {"fields": "status.state,status.message,status.reason"})
         while True:
             asked_at = time.monotonic()
             try:
@@ -100,7 +100,8 @@ class Job:
                     raise JobFailed("\n".join([f"job {self.id} is {state}: {status['message']}", *self._last_lines()]))
                 return state
             if (left := deadline - time.monotonic()) <= 0:
-                raise TimeoutError(f"job {self.id} is still {state} after {timeout} s")
+                why = f": {status['reason']['message']}" if status.get("reason") else ""
+                raise TimeoutError(f"job {self.id} is still {state} after {timeout} s{why}")
             _pause(asked_at, left)
 
     def _last_lines(self) -> list[str]:

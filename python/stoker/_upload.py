@@ -7,6 +7,8 @@ import os
 import stat
 import tempfile
 import time
+import warnings
+from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -14,8 +16,11 @@ from typing import NamedTuple
 
 from . import _archive, _platform
 from ._discovery import user_directory
+from ._errors import StokerError
 from ._transport import MAX_FRAME_BYTES, Tunnel
 
+_MAX_BYTES = 4 << 30
+_MAX_LINKS = 5
 _MIN_CACHED_BYTES = 4 << 20
 _MAX_FOLDERS = 100
 _CHECKSUM_BYTES = 32
@@ -29,9 +34,19 @@ class _State(NamedTuple):
     special: list[Path]  # Pipes, sockets and devices.
 
 
-def upload(folder: Path, connect: Callable[[Callable[[Tunnel], str]], str]) -> str:
+def upload(
+    folder: Path, connect: Callable[[Callable[[Tunnel], str]], str], before_long_read: Callable[[], None]
+) -> str:
     """Returns the upload's id. `connect` calls its argument with a new tunnel."""
     paths = _archive.list_folder(folder)
+    size, links = check(paths)
+    if links:
+        more = f" and {len(links) - _MAX_LINKS} more" if len(links) > _MAX_LINKS else ""
+        warnings.warn(
+            "upload: left out the targets of links, which work only where the node has them: "
+            f"{', '.join(links[:_MAX_LINKS])}{more}",
+            stacklevel=1,
+        )
     state = _state(paths)
     if state:
         known = _read_cache(folder, state)
@@ -41,11 +56,46 @@ def upload(folder: Path, connect: Callable[[Callable[[Tunnel], str]], str]) -> s
             return renewed
         # From then on, an edit gets a later change time than the listed one, however wrong a file server's clock is.
         time.sleep(_CLOCK_TICK_SECONDS)
+    if size >= _MIN_CACHED_BYTES:
+        before_long_read()
     hashes = bytearray()
     sent = connect(lambda tunnel: _archive.send(tunnel, paths, hashes))
     if state and state == _state(paths):
         _write_cache(folder, state, bytes(hashes))
     return sent
+
+
+def check(paths: list[Path]) -> tuple[int, list[str]]:
+    """Refuses a folder that is too large. Returns its size, and the links whose targets are not sent."""
+    folder, depth = paths[0], len(paths[0].parts)
+    sizes: Counter[str] = Counter()
+    links = []
+    for path in paths[1:]:
+        with suppress(OSError):  # Reading reports it, or leaves out what was deleted.
+            found = path.lstat()
+            if stat.S_ISREG(found.st_mode):
+                sizes[path.parts[depth] + ("/" if len(path.parts) > depth + 1 else "")] += found.st_size
+            elif stat.S_ISLNK(found.st_mode):
+                links.append((path, os.readlink(path)))
+    size = sum(sizes.values())
+    if size > _MAX_BYTES:
+        largest = ", ".join(f"{name} ({_size(part)})" for name, part in sizes.most_common(3))
+        raise StokerError(
+            f"upload: {folder}: expected at most {_size(_MAX_BYTES)}, found {_size(size)}; the largest: {largest}. "
+            "List them in .gitignore, and keep data sets on a shared file system"
+        )
+    sent = set(paths) if links else set()
+    return size, [
+        f"{link.relative_to(folder).as_posix()} -> {target}"
+        for link, target in links
+        if os.path.isabs(target)
+        or os.path.normpath(link.parent.relative_to(folder) / target).split(os.sep)[0] == ".."
+        or (os.path.exists(link) and link.resolve() not in sent)
+    ]
+
+
+def _size(size: int) -> str:
+    return f"{size >> 20} MiB" if size < 1 << 30 else f"{size / (1 << 30):.1f} GiB"
 
 
 def _state(paths: list[Path]) -> _State | None:

@@ -170,6 +170,21 @@ class ClusterTest(unittest.TestCase):
             with patch.object(_archive, "_chunks", side_effect=AssertionError("read again")):
                 self.assertEqual(self.client.upload("in"), fresh, step)
 
+    def test_a_refusal_comes_before_an_upload_is_read(self) -> None:
+        Path("in/data").mkdir(parents=True)
+        with open("in/data/part", "wb") as file, patch.object(_archive, "_chunks", wraps=_archive._chunks) as read:
+            file.truncate(5 << 30)
+            self.assertRaisesRegex(stoker.StokerError, r"largest: data/ \(5.0 GiB", self.client.upload, "in")
+            file.truncate(5 << 20)
+            self.assertRaisesRegex(stoker.ApiError, "none", self.client.submit, run="ls", upload="in", queue="none")
+            self.assertEqual(read.call_count, 0)
+
+    def test_a_link_out_of_an_upload_is_named(self) -> None:
+        Path("in").mkdir()
+        Path("in/data").symlink_to("../data")
+        Path("in/here").symlink_to(".")
+        self.assertWarnsRegex(UserWarning, "has them: data -> ../data$", self.client.upload, "in")
+
     def test_an_upload_is_read_when_its_cache_cannot_help(self) -> None:
         Path("in").mkdir()
         Path("in/weights").write_bytes(os.urandom(20 << 20))

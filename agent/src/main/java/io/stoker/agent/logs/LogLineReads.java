@@ -6,6 +6,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.ReadLines;
 import io.stoker.spec.document.BoundedPattern;
+import io.stoker.spec.document.Redraws;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -34,6 +35,9 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
 
     /// Steps that one request may take for a pattern.
     private static final long MOST_STEPS = 300_000_000;
+
+    /// How often a reader of whole lines sees a progress bar.
+    private static final long REDRAW_MILLIS = 10_000;
 
     /// What a line takes beside its text.
     private static final int LINE_BYTES = 24;
@@ -74,6 +78,7 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
         private final Optional<BoundedPattern> pattern;
         private final ArrayDeque<LogLines.Line> lines = new ArrayDeque<>();
         private long bytes;
+        private boolean shortened;
 
         Search(
                 ReadLines request,
@@ -98,13 +103,28 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
         }
 
         void run() throws IOException {
+            run(pattern.isPresent() ? MOST_SEARCHED : MOST_BYTES);
+            if (pattern.isEmpty()
+                    && shortened
+                    && lines.size() < request.getTail()
+                    && size > MOST_BYTES) {
+                // A progress bar has filled what was read, and hides the lines before it.
+                lines.clear();
+                bytes = 0;
+                answer.clearLines();
+                run(MOST_SEARCHED);
+            }
+        }
+
+        /// @param reach how far before the end a tail begins
+        private void run(long reach) throws IOException {
             long mostRead = pattern.isPresent() ? MOST_SEARCHED : Long.MAX_VALUE;
             long start = Math.clamp(request.getOffset(), 0, size);
             if (request.getSinceAt() > 0) {
                 start = Math.max(start, times.offsetAt(request.getSinceAt()));
             }
             if (request.getTail() > 0) {
-                long reach = pattern.isPresent() ? MOST_SEARCHED : MOST_BYTES;
+
                 start = size - start > reach ? lineStart(size - reach) : start;
             }
             long offset = gap.skip(Math.min(start, size));
@@ -123,7 +143,11 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
                         break; // The next block has all of it.
                     }
                     if (!ends && atEnd && request.getWhole()) {
-                        finish(offset + from, false);
+                        finish(
+                                offset
+                                        + from
+                                        + takeRedraws(offset + from, block.slice(from, end - from)),
+                                false);
                         return;
                     }
                     take(offset + from, block.slice(from, end - from), !ends);
@@ -132,6 +156,27 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
                 offset = gap.skip(offset + from);
             }
             finish(offset, offset < size);
+        }
+
+        /// {@return how much of an unfinished line was taken}
+        private int takeRedraws(long offset, ByteBuffer text) throws IOException {
+            int cut = lastReturn(text, 0, text.limit());
+            if (cut <= 0
+                    || request.getTail() == 0
+                            && times.at(offset + cut, changedAt) - times.at(offset + 1, changedAt)
+                                    < REDRAW_MILLIS) {
+                return 0;
+            }
+            take(offset, text.slice(0, cut), true);
+            return cut;
+        }
+
+        private static int lastReturn(ByteBuffer block, int from, int end) {
+            int at = end - 1;
+            while (at >= from && block.get(at) != '\r') {
+                at--;
+            }
+            return at;
         }
 
         private boolean full() {
@@ -155,7 +200,11 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
                     return i + 1;
                 }
             }
-            // A long line is cut before a character, not inside one.
+            // A long line is cut between two drawings of a progress bar, or else before a
+            // character.
+            if (last - from == LONGEST_LINE && lastReturn(block, from, last) > from) {
+                return lastReturn(block, from, last);
+            }
             int cut = last;
             while (cut < block.limit() && cut > last - 3 && (block.get(cut) & 0xC0) == 0x80) {
                 cut--;
@@ -173,14 +222,39 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
             int end = open ? text.limit() : text.limit() - 1;
             byte[] line = new byte[end];
             text.get(line);
-            boolean wanted =
-                    at >= request.getSinceAt()
-                            && (pattern.isEmpty()
-                                    || pattern.get()
-                                            .foundIn(new String(line, StandardCharsets.UTF_8)));
-            if (!wanted) {
+            if (at < request.getSinceAt()) {
                 return;
             }
+            if (pattern.isPresent() || request.getTail() > 0) {
+                String decoded = new String(line, StandardCharsets.UTF_8);
+                if (Redraws.in(decoded)) {
+                    takeDrawing(offset, at, decoded, open);
+                    return;
+                }
+                if (pattern.isPresent() && !pattern.get().foundIn(decoded)) {
+                    return;
+                }
+            }
+            add(offset, at, line, open);
+        }
+
+        /// Of a progress bar, a search takes the last match and a tail the last drawing.
+        private void takeDrawing(long offset, long at, String line, boolean open) {
+            shortened = true;
+            if (pattern.isPresent()) {
+                Redraws.newestWith(pattern.get(), line)
+                        .ifPresent(match ->
+                                add(offset, at, match.getBytes(StandardCharsets.UTF_8), false));
+                return;
+            }
+            while (!lines.isEmpty() && lines.getLast().getOpen()) {
+                bytes -= lines.removeLast().getText().size() + LINE_BYTES;
+            }
+            String newest = Redraws.newest(line) + (open && line.endsWith("\r") ? "\r" : "");
+            add(offset, at, newest.getBytes(StandardCharsets.UTF_8), open);
+        }
+
+        private void add(long offset, long at, byte[] line, boolean open) {
             lines.add(
                     LogLines.Line.newBuilder()
                             .setOffset(offset)

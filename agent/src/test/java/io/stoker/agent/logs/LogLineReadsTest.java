@@ -80,6 +80,24 @@ class LogLineReadsTest {
     }
 
     @Test
+    void aReaderOfWholeLinesSeesAProgressBarEveryTenSeconds() throws IOException {
+        print(1_000, "\r1/9\r2/9");
+        assertThat(texts(reads.read(asked().setWhole(true).build()))).isEmpty();
+
+        print(12_000, "\r3/9\r4/9");
+        LogLines later = reads.read(asked().setWhole(true).build());
+
+        assertThat(texts(later)).containsExactly("12000 \r1/9\r2/9\r3/9");
+        assertThat(
+                        texts(
+                                reads.read(
+                                        asked().setWhole(true)
+                                                .setOffset(later.getNextOffset())
+                                                .build())))
+                .isEmpty();
+    }
+
+    @Test
     void readsLongLogsPieceByPiece() throws IOException {
         print(1_000, "0123456789\n".repeat(50_000));
 

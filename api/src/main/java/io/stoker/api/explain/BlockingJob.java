@@ -1,9 +1,19 @@
 package io.stoker.api.explain;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A running job that holds what another one needs.")
 public record BlockingJob(
-        long job, String owner, double gpus, @Timestamp @Nullable String expectedRelease) {}
+        long job,
+        String owner,
+        double gpus,
+        @Timestamp @Nullable String expectedRelease,
+        @Doc("of an array's task, such as `12_7`") @Omitted @Nullable String task) {
+
+    public BlockingJob(long job, String owner, double gpus, @Nullable String expectedRelease) {
+        this(job, owner, gpus, expectedRelease, null);
+    }
+}

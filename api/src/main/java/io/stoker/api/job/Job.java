@@ -47,5 +47,14 @@ public record Job(
     public record ArrayTask(
             long arrayId,
             int index,
-            @Doc("such as `12_7`, which paths accept as well") String name) {}
+            @Doc("such as `12_7`, which paths accept as well") String name,
+            @Doc(
+                            "under `waitingTasks=grouped`: the indices of the waiting tasks that it stands for")
+                    @Omitted
+                    @Nullable String waiting) {
+
+        public ArrayTask(long arrayId, int index, String name) {
+            this(arrayId, index, name, null);
+        }
+    }
 }

@@ -208,7 +208,8 @@ public final class CommandTree {
 
     /// {@return the verb's options as picocli knows them}
     public static CommandSpec spec(Verb verb, List<String> path) {
-        CommandSpec spec = CommandSpec.create().name("stoker " + String.join(" ", path));
+        CommandSpec spec =
+                CommandSpec.wrapWithoutInspection(verb).name("stoker " + String.join(" ", path));
         verb.declare(spec);
         Options.common(spec);
         return spec;
@@ -226,6 +227,11 @@ public final class CommandTree {
                             : "unexpected argument " + word;
         }
         session.say(session.errInk().red("error: ") + message);
+        if (misuse instanceof CommandLine.UnmatchedArgumentException
+                && line.getCommandSpec().userObject() instanceof Verb verb
+                && verb.takesCommand()) {
+            session.say("  Put `--` before a command and its options.");
+        }
         session.say("  `%s --help` shows how it is used.".formatted(line.getCommandName()));
         return ExitCode.USAGE;
     }

@@ -151,7 +151,7 @@ class LevelFourteenDataIT {
         Shell admin = shell(controller, "controller/token");
         assertThat(output(ada, "jobs", "--all"))
                 .containsPattern("1 +gang +nlp +ada +COMPLETED")
-                .containsPattern("2 +train +nlp +ada +PENDING +\\S+/3:00:00 .*JobHeldUser")
+                .containsPattern("2 +train +nlp +ada +PENDING +waiting .*JobHeldUser")
                 .containsPattern("7 +pods +default +k8s:default .*2 GPUs \\+ 4 GPUs");
         assertThat(output(ada, "job", "1"))
                 .containsPattern(

@@ -36,9 +36,8 @@ final class Transcript {
                     Map.entry("^stoker_\\w+", "SECRET"),
                     Map.entry("(resourceVersion\"?: )\"\\d+\"", "$1VERSION"),
                     Map.entry("^(  (ageing|fair share|total) ) +[\\d.]+", "$1 POINTS"),
-                    Map.entry("expected start TIME .*|no start is expected .*", "FORECAST"),
-                    Map.entry(
-                            "forecast of SECONDS ago, (from \\d+ simulations); .*", "forecast $1"),
+                    Map.entry("\\w+ left$", "SPAN left"),
+                    Map.entry("expected start .*|no start is expected .*", "FORECAST"),
                     Map.entry("[\\d.]+ GPU-hours, about [\\d.]+ kWh", "USE"),
                     Map.entry("rank \\d of job 3", "rank N of job 3"),
                     Map.entry("(?<=\\S) {2,}", "  "));

@@ -55,7 +55,7 @@ class ListingsTest {
                         """
                         ID  NAME   QUEUE    USER  STATE    TIME/LIMIT  REQUEST  NODES (REASON)
                          7  train  default  ana   RUNNING      1:02/-  1 GPU    n01
-                        12  sweep  default  ana   PENDING      0:00/-  1 GPU    (Fragmentation)
+                        12  sweep  default  ana   PENDING  waiting 0s  1 GPU    (Fragmentation)
                         """);
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).isEmpty();

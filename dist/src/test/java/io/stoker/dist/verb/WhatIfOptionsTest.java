@@ -31,7 +31,6 @@ class WhatIfOptionsTest {
     void saysWhichValueIsWrong() {
         refuses(ExitCode.USAGE, "expected KEY=VALUE, found fair", "whatif", "--set", "fair");
         refuses(ExitCode.USAGE, "--quota: expected a number", "whatif", "--quota", "a=many");
-        refuses(ExitCode.USAGE, "--job: expected a job's number", "whatif", "--job", "mine");
         refuses(ExitCode.USAGE, "--add-nodes", "whatif", "--add-nodes", "0");
         refuses(
                 ExitCode.USAGE,

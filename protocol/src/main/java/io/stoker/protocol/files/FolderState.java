@@ -40,7 +40,7 @@ final class FolderState {
     private final ArchiveWriter.Filter filter;
     private final MessageDigest entries = Sha256.newDigest();
     private final ByteBuffer numbers = ByteBuffer.allocate(Long.BYTES * 6);
-    private final Set<String> paths = new HashSet<>();
+    private final UploadListing listing;
     private final List<String> special = new ArrayList<>();
     private final Map<Long, String> typeOfDevice = new HashMap<>();
     private final Set<Long> preciseDevices = new HashSet<>();
@@ -49,10 +49,10 @@ final class FolderState {
     private final List<Long> folderChangeTimes = new ArrayList<>();
 
     private final byte[] digest;
-    private long bytes;
 
     FolderState(Path root, ArchiveWriter.Filter filter) throws IOException {
         this.filter = filter;
+        listing = new UploadListing(root);
         add(root, "", attributes(root), 0);
         digest = entries.digest();
     }
@@ -65,9 +65,8 @@ final class FolderState {
         return digest.clone();
     }
 
-    /// {@return the size of all files}
-    long bytes() {
-        return bytes;
+    UploadListing listing() {
+        return listing;
     }
 
     /// {@return the paths of pipes, sockets and devices}
@@ -77,7 +76,7 @@ final class FolderState {
 
     /// {@return a filter for exactly the entries of the digest}
     ArchiveWriter.Filter selected() {
-        return (path, _) -> paths.contains(path);
+        return listing.selected();
     }
 
     /// {@return whether an edit is sure to change the digest} Many FUSE file systems report the
@@ -96,10 +95,7 @@ final class FolderState {
 
     private void add(Path entry, String path, Map<String, Object> listed, int depth)
             throws IOException {
-        paths.add(path);
-        if (paths.size() > ArchiveWriter.MAX_ENTRIES) {
-            throw ArchiveReader.tooMany();
-        }
+        listing.add(path, type(listed) == FILE ? number(listed, "size") : 0, type(listed) == LINK);
         ArchiveWriter.checkDepth(path, depth);
         long device = number(listed, "dev");
         Map<String, Object> found = listed;
@@ -121,7 +117,7 @@ final class FolderState {
             return;
         }
         long size = number(found, "size");
-        bytes += size;
+
         numbers.putLong(device).putLong(number(found, "ino")).putLong(size);
         entries.update(numbers.putLong(number(found, "lastModifiedTime")).putLong(changed).flip());
         if (type(found) == LINK) {

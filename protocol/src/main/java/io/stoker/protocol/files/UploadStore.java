@@ -73,7 +73,8 @@ public final class UploadStore {
 
     /// Maximum sizes of one upload, of all of one user, and of the store.
     public record Limits(long uploadBytes, long userBytes, long storeBytes) {
-        public static final Limits DEFAULT = new Limits(4L << 30, 16L << 30, 64L << 30);
+        public static final Limits DEFAULT =
+                new Limits(FolderUpload.MAX_BYTES, 16L << 30, 64L << 30);
     }
 
     /// @param root made with the first upload

@@ -44,10 +44,16 @@ public final class AdmittedCommand {
                     AdmittedCommand::reservedNames,
                     AdmittedCommand::missingSecrets,
                     AdmittedCommand::shellText,
+                    AdmittedCommand::replacedVariables,
                     AdmittedCommand::nodesDuringUpgrade,
                     AdmittedCommand::noRequeueDuringUpgrade,
                     AdmittedCommand::queues,
                     AdmittedCommand::oldDependencies);
+    private static final List<String> GPU_VARIABLES =
+            List.of("CUDA_VISIBLE_DEVICES", "ROCR_VISIBLE_DEVICES");
+    private static final List<String> GANG_VARIABLES =
+            List.of("RANK", "LOCAL_RANK", "NODE_RANK", "WORLD_SIZE", "MASTER_ADDR");
+
     private static final int MAX_WARNINGS = 20;
     private static final int LEVEL_WAIT_MILLIS = 3_000;
     private static final int LEVEL_POLL_MILLIS = 10;
@@ -254,6 +260,18 @@ public final class AdmittedCommand {
                                         .formatted(job.user(), name));
                     }
                 });
+        return job;
+    }
+
+    private JobSpec replacedVariables(JobSpec job) {
+        Stream.concat(
+                        GPU_VARIABLES.stream(),
+                        job.workers() > 1 ? GANG_VARIABLES.stream() : Stream.empty())
+                .filter(job.environment()::containsKey)
+                .forEach(name ->
+                        notes.add(
+                                "env: %s replaces the value that Stoker sets for each worker; remove it from the job's variables"
+                                        .formatted(name)));
         return job;
     }
 

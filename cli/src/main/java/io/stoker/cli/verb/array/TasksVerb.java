@@ -10,8 +10,10 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
+import io.stoker.client.StokerClient;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +29,20 @@ public final class TasksVerb extends NamedVerb {
                 "tasks",
                 Group.JOBS,
                 "List an array's tasks with their values and last metrics.",
-                List.of("stoker tasks 12", "stoker tasks 12 -o csv > sweep.csv"));
+                List.of(
+                        "stoker tasks 12",
+                        "stoker tasks 12 --sort loss --limit 3",
+                        "stoker tasks 12 -o csv > sweep.csv"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "ARRAY", "The array's id.");
+        Options.words(spec, "ARRAY", JobNames.HELP + ".");
+        Options.text(
+                spec,
+                "METRIC",
+                "Lowest first, or highest first with --sort=-METRIC; NaN and missing values come last.",
+                "--sort");
         Options.text(spec, "N", "At most N tasks (default 10000).", "--limit");
         Options.outputAndServer(spec);
     }
@@ -40,8 +50,16 @@ public final class TasksVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         int limit = arguments.whole("--limit", 1, 1_000_000).orElse(10_000L).intValue();
+        String word = arguments.only("array id or name");
+        StokerClient client = Servers.client(arguments, session);
+        String id = new JobNames(client, session).one(word, JobNames.Match.NEWEST);
         Items<TaskSummary> tasks =
-                Servers.client(arguments, session).jobs().tasks(arguments.only("array id"), limit);
+                arguments
+                        .text("--sort")
+                        .map(key ->
+                                TaskOrder.first(
+                                        client.jobs().tasks(id, Integer.MAX_VALUE), key, limit))
+                        .orElseGet(() -> client.jobs().tasks(id, limit));
         List<Listing.Column<TaskSummary>> columns = new ArrayList<>();
         columns.add(right("ID", TaskSummary::name));
         columns.add(left("STATE", TaskSummary::state).painted(session.ink()::state));

@@ -5,8 +5,10 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
+import io.stoker.client.StokerClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class ExecVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "A running job.");
+        Options.words(spec, "JOB", "A running job's id or name.");
         Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
         Options.flag(
                 spec,
@@ -54,13 +56,15 @@ public final class ExecVerb extends NamedVerb {
         boolean shell =
                 argv.isEmpty()
                         || argv.size() == 1 && argv.getFirst().matches("(.*/)?(ba|z|fi|da)?sh");
+        StokerClient client = Servers.client(arguments, session);
         return new RemoteCommand(
                         argv,
                         arguments.has("--pty") || shell && RemoteCommand.atTerminal(session),
                         false)
                 .run(
-                        Servers.client(arguments, session),
-                        words.getFirst(),
+                        client,
+                        new JobNames(client, session)
+                                .one(words.getFirst(), JobNames.Match.UNFINISHED),
                         Query.NONE.with("rank", arguments.textOrNull("--rank")),
                         session);
     }

@@ -7,8 +7,10 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.WaitNotes;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -62,13 +64,14 @@ public final class PortForwardVerb extends NamedVerb {
                     "expected a job and a port, such as `stoker port-forward 12 8888:jupyter`, found "
                             + String.join(" ", words));
         }
-        String id = words.getFirst();
+
         String port = mapping.group(2);
         String local =
                 Objects.requireNonNullElse(mapping.group(1), port.matches("\\d+") ? port : "");
         Query query = Query.NONE.with("port", port).with("rank", arguments.textOrNull("--rank"));
         StokerClient client = Servers.client(arguments, session);
-        JobInput.awaitStart(new Reconnect(client, session), id, _ -> {});
+        String id = new JobNames(client, session).one(words.getFirst(), JobNames.Match.UNFINISHED);
+        JobInput.awaitStart(new Reconnect(client, session), id, new WaitNotes(session)::note);
         // Refusals come now. The server in the job may still be starting.
         try (Frames probe = client.jobs().tunnel(id, "port", query)) {
             Frames.Frame first = probe.read();

@@ -7,6 +7,7 @@ import io.stoker.cli.verb.files.LocalFiles;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.FileTree;
+import io.stoker.protocol.files.FolderUpload;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 
 /// Sends a batch's files to a node that may not share them, and fetches the results.
 record BatchFiles(Path input, Path output, StokerClient client, Session session) {
-    private static final long MAX_BYTES = 4L << 30;
 
     BatchFiles {
         if (List.of(output, errors(output)).contains(input)) {
@@ -56,7 +56,7 @@ record BatchFiles(Path input, Path output, StokerClient client, Session session)
     Optional<String> upload() throws IOException {
         Path folder = Files.createTempDirectory("stoker-batch");
         try {
-            if (Files.size(input) + Files.size(output) > MAX_BYTES) {
+            if (Files.size(input) + Files.size(output) > FolderUpload.MAX_BYTES) {
                 throw new IOException("they have over 4 GiB");
             }
             Files.copy(input, folder.resolve("requests"));

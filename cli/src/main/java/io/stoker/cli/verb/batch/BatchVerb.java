@@ -10,6 +10,7 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.RunVerb;
 import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.spec.json.Json;
@@ -70,8 +71,12 @@ public final class BatchVerb extends NamedVerb {
         try (var lock = new OutputLock(files.output())) {
             lock.acquire(client, session);
             long bytesBefore = Files.size(files.output());
+            JobRequest request = JobRequest.ofKeys(job(files, arguments), arguments, session);
+            request.check(client, ServerClient.newKey(), session);
             String id =
-                    JobRequest.ofKeys(job(files, arguments), arguments, session)
+                    files.upload()
+                            .map(hash -> request.with("upload", Json.of("sha256:" + hash)))
+                            .orElse(request)
                             .submit(client, session);
             lock.jobSubmitted(id);
             if (arguments.has("--detach")) {
@@ -93,7 +98,7 @@ public final class BatchVerb extends NamedVerb {
         job.put("retries", Json.of(6));
         job.put("run", Json.of(JobFeature.BATCH_SCRIPT));
         job.put("env", new Json.Obj(variables));
-        files.upload().ifPresent(hash -> job.put("upload", Json.of("sha256:" + hash)));
+
         return job;
     }
 

@@ -14,6 +14,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.EventFilter;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
 import io.stoker.client.Query;
@@ -48,7 +49,7 @@ public final class EventsVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.flag(spec, "Follow new events.", "-f", "--follow");
-        Options.text(spec, "ID", "Only events of this job.", "--job");
+        Options.text(spec, "JOB", "Only events of this job.", "--job");
         Options.text(spec, "NODE", "Only events of this node.", "--node");
         Options.text(
                 spec,
@@ -66,7 +67,7 @@ public final class EventsVerb extends NamedVerb {
         long limit = arguments.whole("--limit", 1, MAX_LIMIT).orElse(50L);
         Query query =
                 Query.NONE
-                        .with("job", arguments.textOrNull("--job"))
+                        .with("job", new JobNames(client, session).option(arguments))
                         .with("node", arguments.textOrNull("--node"))
                         .with("type", arguments.textOrNull("--type"));
         if (!arguments.has("-f")) {

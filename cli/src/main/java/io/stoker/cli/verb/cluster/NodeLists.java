@@ -188,7 +188,7 @@ public final class NodeLists {
 
     private static String jobs(Gpu gpu) {
         return gpu.jobs().stream()
-                .map(job -> job.id() + " " + job.name())
+                .map(job -> Objects.requireNonNullElse(job.task(), job.id()) + " " + job.name())
                 .collect(Collectors.joining(","));
     }
 

@@ -7,6 +7,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
@@ -77,6 +78,7 @@ public final class CpVerb extends NamedVerb {
                         .with("rank", arguments.textOrNull("--rank"))
                         .with("attempt", arguments.textOrNull("--attempt"));
         StokerClient client = Servers.client(arguments, session);
+        source[0] = new JobNames(client, session).one(source[0], JobNames.Match.NEWEST);
         Path local = session.path(words.getLast());
         if (client.jobs().get(source[0]).value().status().tasks() != null) {
             return copyTasks(client, source, query, local, session);

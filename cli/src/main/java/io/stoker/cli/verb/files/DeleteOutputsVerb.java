@@ -2,11 +2,12 @@ package io.stoker.cli.verb.files;
 
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.StokerClient;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -22,7 +23,7 @@ public final class DeleteOutputsVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "Ended jobs, or tasks of arrays.");
+        Options.words(spec, "JOB", JobNames.UNIQUE_HELP + ".");
         Options.server(spec);
     }
 
@@ -31,11 +32,14 @@ public final class DeleteOutputsVerb extends NamedVerb {
         if (arguments.positionals().isEmpty()) {
             throw CliFailure.usage("expected a job, such as `stoker delete-outputs 12`");
         }
-        var jobs = Servers.client(arguments, session).jobs();
-        for (String job : arguments.positionals()) {
-            jobs.deleteOutputs(job);
-            session.say("Deleted the outputs of job %s.".formatted(job));
-        }
-        return ExitCode.OK;
+        StokerClient client = Servers.client(arguments, session);
+        return new JobNames(client, session)
+                .each(
+                        arguments.names("job"),
+                        JobNames.Match.ONLY,
+                        (id, _) -> {
+                            client.jobs().deleteOutputs(id);
+                            session.say("Deleted the outputs of job %s.".formatted(id));
+                        });
     }
 }

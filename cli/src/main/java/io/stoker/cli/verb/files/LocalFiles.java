@@ -28,15 +28,37 @@ import java.util.function.Consumer;
 /// The keys of a job file that mean something on the submitter's machine: `upload`, and a relative
 /// `workdir`. Both begin at the directory of the submission.
 public final class LocalFiles {
+    private static final int MAX_NAMED = 5;
+
     private final Session session;
     private final Optional<StokerClient> client;
     private final Map<List<String>, String> sent = new HashMap<>();
     private final Map<Path, Map<String, String>> commits = new HashMap<>();
 
+    private Runnable beforeLongRead = () -> {};
+    private boolean checksFolders;
+
     /// @param client empty when nothing will be submitted, so that nothing is sent
     public LocalFiles(Session session, Optional<StokerClient> client) {
         this.session = session;
         this.client = client;
+    }
+
+    /// {@return files that are not sent, and are refused if they could not be}
+    public static LocalFiles checked(Session session) {
+        var files = new LocalFiles(session, Optional.empty());
+        files.checksFolders = true;
+        return files;
+    }
+
+    /// @param check runs once, before the first large folder is read
+    public LocalFiles checking(Runnable check) {
+        beforeLongRead =
+                () -> {
+                    beforeLongRead = () -> {};
+                    check.run();
+                };
+        return this;
     }
 
     /// {@return a job, schedule, service or workflow as the server takes it} Malformed files are
@@ -168,24 +190,56 @@ public final class LocalFiles {
         return new Json.Obj(members);
     }
 
+    private FolderUpload.Listener listener(String name) {
+        return new FolderUpload.Listener() {
+            @Override
+            public void skipped(String path) {
+                session.say(CpVerb.skipped(path));
+            }
+
+            @Override
+            public void linksWithoutTarget(List<String> links) {
+                session.say(
+                        "upload %s: left out the targets of links, which work only where the node has them: %s%s"
+                                .formatted(
+                                        name,
+                                        String.join(
+                                                ", ",
+                                                links.subList(
+                                                        0, Math.min(MAX_NAMED, links.size()))),
+                                        links.size() > MAX_NAMED
+                                                ? " and %d more".formatted(links.size() - MAX_NAMED)
+                                                : ""));
+            }
+
+            @Override
+            public void beforeLongRead() {
+                beforeLongRead.run();
+            }
+        };
+    }
+
     /// {@return the hash of a folder, once the controller has it}
     public String send(String name, String user, Consumer<String> report) {
         if (!Files.isDirectory(session.path(name))) {
             throw CliFailure.usage(
                     "upload: expected a folder, found none at " + session.path(name).normalize());
         }
-        if (client.isEmpty()) {
-            return "0".repeat(64);
-        }
         try {
             Path folder = session.path(name).toRealPath();
+            if (client.isEmpty()) {
+                if (checksFolders) {
+                    FolderUpload.check(folder, new GitSelection(folder));
+                }
+                return "0".repeat(64);
+            }
             var selection = new GitSelection(folder);
             var upload =
                     new FolderUpload(
                             () -> client.get().upload(user),
                             SettingsLoader.directory(session, "XDG_CACHE_HOME", ".cache")
                                     .resolve("uploads"),
-                            path -> session.say(CpVerb.skipped(path)));
+                            listener(name));
             FolderUpload.Result result = upload.send(folder, selection);
             selection
                     .leftOut()

@@ -8,6 +8,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
@@ -30,15 +31,16 @@ public final class CheckpointVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "The job's id.");
+        Options.words(spec, "JOB", "A running job's id or name.");
         Options.text(spec, "TIME", "How long to wait for its answer. Default 60s.", "--timeout");
         Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
-        String id = arguments.only("job id");
+        String word = arguments.only("job id or name");
         StokerClient client = Servers.client(arguments, session);
+        String id = new JobNames(client, session).one(word, JobNames.Match.UNFINISHED);
         Reply<Job> job = client.jobs().checkpoint(id, arguments.textOrNull("--timeout"));
         JobStatus.AwaitedCheckpoint asked = job.value().status().checkpointAsked();
         JobWatch watch = new JobWatch(client, session);

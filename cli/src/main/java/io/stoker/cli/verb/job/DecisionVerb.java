@@ -16,6 +16,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
@@ -62,7 +63,7 @@ public final class DecisionVerb extends NamedVerb {
             Query query =
                     Query.NONE
                             .with("limit", arguments.whole("--limit", 1, 1_000).orElse(20L))
-                            .with("job", arguments.textOrNull("--job"));
+                            .with("job", new JobNames(client, session).option(arguments));
             listing().print(session, format, client.decisions(query));
         } else if (ids.getFirst().contains(".")) {
             Reply<Decision> decision = client.decision(ids.getFirst());

@@ -12,8 +12,10 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.spec.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
@@ -31,16 +33,18 @@ public final class EffVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "The job's id.");
+        Options.words(spec, "JOB", JobNames.HELP + ".");
         Options.text(spec, "FORMAT", "table for text, or json.", "-o", "--output");
         Options.server(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        String id = arguments.only("job id");
+        String word = arguments.only("job id or name");
+        StokerClient client = Servers.client(arguments, session);
+        String id = new JobNames(client, session).one(word, JobNames.Match.NEWEST);
         OutputFormat format = Listing.format(arguments);
-        Reply<Efficiency> reply = Servers.client(arguments, session).jobs().efficiency(id);
+        Reply<Efficiency> reply = client.jobs().efficiency(id);
         if (format == OutputFormat.JSON) {
             session.out().println(JsonWriter.pretty(reply.json()));
             return ExitCode.OK;

@@ -57,13 +57,13 @@ public final class EstimateVerb extends NamedVerb {
                 format,
                 reply.json(),
                 () -> {
-                    print(reply.value(), session);
+                    print(reply.value(), format == OutputFormat.WIDE, session);
                     CostText.estimate(reply.value().cost()).ifPresent(session.out()::println);
                 });
         return ExitCode.OK;
     }
 
-    private static void print(Estimate estimate, Session session) {
+    private static void print(Estimate estimate, boolean wide, Session session) {
         if (estimate.startsNow()) {
             session.out().println("It would start now:");
             for (Estimate.WorkerPlace worker : estimate.place()) {
@@ -84,7 +84,7 @@ public final class EstimateVerb extends NamedVerb {
         estimate.all().stream()
                 .skip(1)
                 .forEach(more -> session.out().println("  and: " + more.message()));
-        OutlookText.printStart(estimate.estimate(), session);
+        OutlookText.printStart(estimate.estimate(), wide, session);
         OutlookText.printAdvice(estimate.blockers(), estimate.whatWouldHelp(), session);
     }
 }

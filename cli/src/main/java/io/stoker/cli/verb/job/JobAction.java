@@ -8,12 +8,13 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
-import io.stoker.cli.verb.EachName;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.requeue.RequeueOptions;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -87,7 +88,7 @@ public record JobAction(Kind kind) implements Verb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB...", "Ids of jobs; job/12 is read as 12.");
+        Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + "; job/12 is read as 12.");
         if (kind.hasReason) {
             Options.text(spec, "TEXT", "Reason, recorded in the job's history.", "--reason");
         }
@@ -98,6 +99,7 @@ public record JobAction(Kind kind) implements Verb {
                     "Cancel all unfinished jobs of this user, instead of JOB.",
                     "-u",
                     "--user");
+            Options.flag(spec, "Cancel all your unfinished jobs, instead of JOB.", "--mine");
             Options.flag(spec, "Kill workers now, also those of a job that has ended.", "--force");
         }
         if (kind == Kind.REQUEUE) {
@@ -108,49 +110,57 @@ public record JobAction(Kind kind) implements Verb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        boolean ofUser = kind == Kind.CANCEL && arguments.has("--user");
+        boolean ofUser =
+                kind == Kind.CANCEL && (arguments.has("--user") || arguments.has("--mine"));
         List<String> ids =
                 ofUser
                         ? jobsOfUser(arguments, session)
                         : arguments.names(
                                 "job",
                                 "expected the id of a job, such as `stoker " + name() + " 12`");
-        Jobs jobs = Servers.client(arguments, session).jobs();
-        return EachName.run(
-                "job",
-                ids,
-                session,
-                id -> {
-                    Reply<Job> job =
-                            switch (kind) {
-                                case CANCEL -> cancel(jobs, id, arguments, ofUser);
-                                case REQUEUE ->
-                                        jobs.requeueWith(
-                                                id,
-                                                RequeueOptions.read(arguments, session, jobs, id));
-                                case HOLD -> jobs.hold(id);
-                                case RELEASE -> jobs.release(id);
-                            };
-                    if (kind == Kind.REQUEUE) {
-                        warn(job.value(), arguments, session);
-                    }
-                    JobColumns.print(
-                            arguments,
-                            session,
-                            job,
-                            () ->
-                                    session.out()
-                                            .printf(
-                                                    "job %s (%s) %s%n",
-                                                    id,
-                                                    job.value().metadata().name(),
-                                                    ofUser || leftAlone(job.value(), arguments)
-                                                            ? job.value()
-                                                                    .status()
-                                                                    .state()
-                                                                    .toLowerCase(Locale.ROOT)
-                                                            : kind.done));
-                });
+        StokerClient client = Servers.client(arguments, session);
+        Jobs jobs = client.jobs();
+        return new JobNames(client, session)
+                .each(
+                        ids,
+                        kind == Kind.REQUEUE ? JobNames.Match.ONLY : JobNames.Match.UNFINISHED,
+                        (id, inRange) -> {
+                            boolean listed = ofUser || inRange && kind == Kind.CANCEL;
+                            Reply<Job> job =
+                                    switch (kind) {
+                                        case CANCEL -> cancel(jobs, id, arguments, listed);
+                                        case REQUEUE ->
+                                                jobs.requeueWith(
+                                                        id,
+                                                        RequeueOptions.read(
+                                                                arguments, session, jobs, id));
+                                        case HOLD -> jobs.hold(id);
+                                        case RELEASE -> jobs.release(id);
+                                    };
+                            if (kind == Kind.REQUEUE) {
+                                warn(job.value(), arguments, session);
+                            }
+                            JobColumns.print(
+                                    arguments,
+                                    session,
+                                    job,
+                                    () ->
+                                            session.out()
+                                                    .printf(
+                                                            "job %s (%s) %s%n",
+                                                            id,
+                                                            job.value().metadata().name(),
+                                                            listed
+                                                                            || leftAlone(
+                                                                                    job.value(),
+                                                                                    arguments)
+                                                                    ? job.value()
+                                                                            .status()
+                                                                            .state()
+                                                                            .toLowerCase(
+                                                                                    Locale.ROOT)
+                                                                    : kind.done));
+                        });
     }
 
     /// @param listed whether it comes from a list, so that it may have ended since
@@ -170,7 +180,8 @@ public record JobAction(Kind kind) implements Verb {
 
     /// Waiting jobs come first, or they would start on the GPUs of the others.
     private static List<String> jobsOfUser(Arguments arguments, Session session) {
-        String user = arguments.text("--user").orElse("");
+        StokerClient client = Servers.client(arguments, session);
+        String user = Cells.text(new JobNames(client, session).user(arguments));
         // An empty filter would match every user.
         if (user.isBlank() || user.contains(",") || !arguments.positionals().isEmpty()) {
             throw CliFailure.usage(
@@ -179,7 +190,7 @@ public record JobAction(Kind kind) implements Verb {
                                     Stream.concat(Stream.of(user), arguments.positionals().stream())
                                             .collect(Collectors.joining(" "))));
         }
-        Jobs jobs = Servers.client(arguments, session).jobs();
+        Jobs jobs = client.jobs();
         Query own = Query.NONE.with("user", user).with("withoutTasks", "true");
         var ids = new LinkedHashSet<String>();
         for (String state : List.of("PENDING", "active")) {

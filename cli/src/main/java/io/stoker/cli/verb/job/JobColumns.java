@@ -17,7 +17,9 @@ import io.stoker.cli.output.RequestText;
 import io.stoker.cli.output.Spans;
 import io.stoker.client.Reply;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Jobs as rows of a table.
 final class JobColumns {
@@ -27,7 +29,17 @@ final class JobColumns {
         return new Listing<>(
                 "job",
                 job -> job.metadata().id(),
-                Stream.of(usual(ink), wide(), List.of(place())).flatMap(List::stream).toList());
+                Stream.of(
+                                usual(ink),
+                                wide(),
+                                List.of(
+                                        place(job -> nodesOrReason(job.status())).onlyCsv(),
+                                        place(job ->
+                                                        nodesOrReason(job.status())
+                                                                + failures(job.status()))
+                                                .onlyTable()))
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     private static List<Column<Job>> usual(Ink ink) {
@@ -44,14 +56,8 @@ final class JobColumns {
                         .from("status.state", "status.flags")
                         .onlyTable()
                         .painted(ink::state),
-                right("TIME/LIMIT", JobColumns::timeAndLimit)
-                        .from(
-                                "spec.time.limitSeconds",
-                                "status.state",
-                                "status.startedAt",
-                                "status.tasks",
-                                "status.runSeconds",
-                                "status.waitSeconds"),
+                time(JobColumns::timeAndLimit).onlyCsv(),
+                time(JobColumns::timeForPeople).onlyTable(),
                 left(
                                 "REQ",
                                 (Job job) ->
@@ -66,6 +72,17 @@ final class JobColumns {
                                                 job.status().request(), job.status().virtual()))
                         .from("status.request", "status.virtual")
                         .onlyTable());
+    }
+
+    private static Column<Job> time(Function<Job, @Nullable Object> cell) {
+        return right("TIME/LIMIT", cell)
+                .from(
+                        "spec.time.limitSeconds",
+                        "status.state",
+                        "status.startedAt",
+                        "status.tasks",
+                        "status.runSeconds",
+                        "status.waitSeconds");
     }
 
     private static List<Column<Job>> wide() {
@@ -90,8 +107,8 @@ final class JobColumns {
                 right("COST", JobColumns::cost).from("status.cost.dollars").onlyWide().lastInCsv());
     }
 
-    private static Column<Job> place() {
-        return left("NODES (REASON)", (Job job) -> nodesOrReason(job.status()))
+    private static Column<Job> place(Function<Job, @Nullable Object> cell) {
+        return left("NODES (REASON)", cell)
                 .from(
                         "status.state",
                         "status.flags",
@@ -99,6 +116,7 @@ final class JobColumns {
                         "status.tasks",
                         "status.nodes",
                         "status.nodeCount",
+                        "status.retries",
                         "status.cause",
                         "status.message");
     }
@@ -117,11 +135,25 @@ final class JobColumns {
     static String id(Job job) {
         String array = Cells.text(job.spec().array());
         if (!array.isEmpty()) {
-            return job.metadata().id()
-                    + "_["
-                    + (array.length() > 16 ? array.substring(0, 13) + "..." : array)
-                    + "]";
+            return tasks(job.metadata().id(), array);
         }
+        Job.ArrayTask task = job.metadata().task();
+        if (task == null) {
+            return Long.toString(job.metadata().id());
+        }
+        String waiting = Cells.text(task.waiting());
+        return waiting.matches("\\d*") ? task.name() : tasks(task.arrayId(), waiting);
+    }
+
+    private static String tasks(long arrayId, String indices) {
+        return arrayId
+                + "_["
+                + (indices.length() > 16 ? indices.substring(0, 13) + "..." : indices)
+                + "]";
+    }
+
+    /// {@return the same with only the number for an array}
+    static String name(Job job) {
         Job.ArrayTask task = job.metadata().task();
         return task == null ? Long.toString(job.metadata().id()) : task.name();
     }
@@ -163,16 +195,46 @@ final class JobColumns {
         return Cells.dollars(cost == null ? null : cost.dollars());
     }
 
+    private static String timeForPeople(Job job) {
+        JobStatus status = job.status();
+        if (status.state().equals("PENDING")) {
+            return "waiting " + Spans.age((long) status.waitSeconds());
+        }
+        return status.startedAt() == null && status.tasks() == null
+                ? withLimit(Spans.clock(0), job)
+                : timeAndLimit(job);
+    }
+
+    private static String withLimit(String time, Job job) {
+        Double limit = job.spec().time().limitSeconds();
+        return time + "/" + (limit == null ? "-" : Spans.clock(limit.longValue()));
+    }
+
     private static String timeAndLimit(Job job) {
         JobStatus status = job.status();
         boolean ran = status.startedAt() != null && !status.state().equals("PENDING");
-        Double limit = job.spec().time().limitSeconds();
         // Only an array's tasks have a run time.
         String time =
                 status.tasks() != null && !status.state().equals("PENDING")
                         ? "-"
                         : Spans.clock((long) (ran ? status.runSeconds() : status.waitSeconds()));
-        return time + "/" + (limit == null ? "-" : Spans.clock(limit.longValue()));
+        return withLimit(time, job);
+    }
+
+    private static String failures(JobStatus status) {
+        if (status.retries() == 0 || !status.state().equals("PENDING")) {
+            return "";
+        }
+        String times =
+                switch (status.retries()) {
+                    case 1 -> "once";
+                    case 2 -> "twice";
+                    default -> status.retries() + " times";
+                };
+        boolean lastFailed =
+                !List.of("PREEMPTED", "MIGRATED", "REQUEUED").contains(Cells.text(status.cause()));
+        String message = lastFailed ? Cells.text(status.message()) : "";
+        return " failed " + times + (message.isEmpty() ? "" : ", last: " + message);
     }
 
     private static String nodesOrReason(JobStatus status) {

@@ -19,6 +19,7 @@ import io.stoker.model.edge.NodePaths;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.sbatch.PassedOn;
@@ -233,9 +234,12 @@ public record JobRequest(
     /// Submits the job; see [Jobs#submit] for the reply.
     Reply<? extends Record> submit(
             Destination target, boolean dryRun, String key, Session session) {
-        String sent =
-                new LocalFiles(session, dryRun ? Optional.empty() : Optional.of(target.client()))
-                        .resolve(body);
+        LocalFiles files =
+                dryRun
+                        ? LocalFiles.checked(session)
+                        : new LocalFiles(session, Optional.of(target.client()))
+                                .checking(() -> check(target.client(), key, session));
+        String sent = files.resolve(body);
         if (!dryRun) {
             variables.storeSecrets(target.client(), session);
         }
@@ -245,6 +249,40 @@ public record JobRequest(
                         () -> target.submit(new Submission(sent, session.user(), dryRun, key)));
         reply.json().at("warnings").items().forEach(one -> session.say("warning: " + one.text()));
         return reply;
+    }
+
+    /// Fails as the submission would, and sends no folder.
+    public void check(StokerClient client, String key, Session session) {
+        String sent = LocalFiles.checked(session).resolve(body);
+        naming(sent, () -> dryRun(client, new Submission(sent, session.user(), true, key)));
+    }
+
+    private static Optional<Reply<?>> dryRun(StokerClient client, Submission job) {
+        try {
+            return Optional.of(client.jobs().submit(job));
+        } catch (ClientException refused) {
+            // The first submission with this key had a real upload, and a repeated one gets its
+            // job.
+            if (refused.code().equals("idempotency_key_reused")) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    public JobRequest with(String key, Json value) {
+        Map<String, Json> job = new LinkedHashMap<>(JsonReader.read(body).fields());
+        job.put(key, value);
+        return new JobRequest(
+                JsonWriter.line(new Json.Obj(job)), origin, Optional.empty(), false, variables);
+    }
+
+    boolean isSchedule() {
+        if (!body.contains("schedule")) {
+            return false;
+        }
+        Json file = new SubmittedFile(origin, body).json();
+        return !file.at("schedule").absent() || !file.at("spec.schedule").absent();
     }
 
     /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}

@@ -2,6 +2,7 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cost.JobCost;
+import io.stoker.api.explain.LastError;
 import io.stoker.api.history.GpuUse;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.job.Job;
@@ -17,10 +18,12 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.EventFilter;
+import io.stoker.cli.output.JobTerms;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.RequestText;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
@@ -72,7 +75,7 @@ public final class JobVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         String word = arguments.only("job id or name");
         StokerClient client = Servers.client(arguments, session);
-        String id = JobNames.require(client, session, word);
+        String id = new JobNames(client, session).one(word, JobNames.Match.NEWEST);
         Jobs jobs = client.jobs();
         Reply<Job> reply = jobs.get(id);
         JobColumns.print(
@@ -91,7 +94,7 @@ public final class JobVerb extends NamedVerb {
                     if (status.reason() != null
                             || Cells.items(status.flags()).contains("REPLACING")) {
                         printer.section("Why");
-                        WhyVerb.print(jobs.why(id).value(), session);
+                        WhyVerb.print(jobs.why(id).value(), printer.wide(), session);
                     }
                     printer.workers(Cells.items(status.workers()));
                     ReplacementTable.print(Cells.items(status.attempts()), session);
@@ -99,6 +102,7 @@ public final class JobVerb extends NamedVerb {
                     printer.checkpoints(Cells.items(status.checkpoints()));
                     Query newest = Query.NONE.with("limit", 1_000);
                     printer.events(EventFilter.visible(jobs.events(id, newest).values()));
+                    printer.log(jobs, id, status);
                 });
         return ExitCode.OK;
     }
@@ -132,9 +136,8 @@ public final class JobVerb extends NamedVerb {
             String realm = "real".equals(spec.realm()) ? "" : ", " + spec.realm() + " nodes";
             line("request", RequestText.of(status.request(), status.virtual()) + realm);
             line("size", size(spec.elastic(), status.size()));
-            if (spec.retries() != null && spec.retries().group() != null) {
-                line("retries", "scope worker, group " + spec.retries().group());
-            }
+            JobTerms.requested(spec).forEach(this::line);
+            JobTerms.limits(job).forEach(this::line);
             line("priority", spec.priority());
             if (status.tasks() != null) {
                 line("array", spec.array());
@@ -353,6 +356,23 @@ public final class JobVerb extends NamedVerb {
                                 event.decision() == null
                                         ? ""
                                         : "  (decision " + event.decision() + ")");
+            }
+        }
+
+        void log(Jobs jobs, String id, JobStatus status) {
+            if (JobWatch.lastError(jobs, id, status).orElse(null) instanceof LastError error
+                    && !error.lastLines().isEmpty()) {
+                section(
+                        "End of the log (job %s, attempt %s, rank %s)"
+                                .formatted(
+                                        JobColumns.name(
+                                                jobs.get(Long.toString(error.job())).value()),
+                                        error.attempt(),
+                                        error.rank()));
+                if (error.line() != null && !error.lastLines().contains(error.line())) {
+                    session.out().printf("  %s%n  ...%n", error.line());
+                }
+                error.lastLines().forEach(line -> session.out().println("  " + line));
             }
         }
 

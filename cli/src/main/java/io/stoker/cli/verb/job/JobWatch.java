@@ -1,16 +1,22 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.WaitHeaders;
+import io.stoker.api.explain.LastError;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.WaitNotes;
+import io.stoker.client.Jobs;
 import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Waits for jobs to end and turns their ends into exit codes.
 public final class JobWatch {
@@ -28,19 +34,45 @@ public final class JobWatch {
 
     /// {@return the exit code for the job's end, once it has ended}
     public int waitFor(String id) throws IOException {
-        return exitCode(awaitEnd(id));
+        return explainedExitCode(awaitEnd(id));
+    }
+
+    /// The same as [#exitCode(Job)] for a job whose log was not shown.
+    int explainedExitCode(Job job) {
+        int code = exitCode(job);
+        lastError(client.jobs(), JobColumns.name(job), job.status())
+                .map(LastError::line)
+                .ifPresent(line -> session.say("  " + line));
+        return code;
+    }
+
+    /// {@return empty unless the job has failed, and the caller may read its log}
+    static Optional<LastError> lastError(Jobs jobs, String id, JobStatus status) {
+        boolean failed =
+                List.of("FAILED", "TIMED_OUT").contains(status.state())
+                        || status.state().equals("PENDING") && status.retries() > 0;
+        try {
+            return failed ? Optional.of(jobs.lastError(id).value()) : Optional.empty();
+        } catch (ClientException unknown) {
+            return Optional.empty();
+        }
     }
 
     Job awaitEnd(String id) throws IOException {
+        return await(id, WaitHeaders.END, _ -> false);
+    }
+
+    /// {@return the job once it has ended or is far enough}
+    Job await(String id, String goal, Predicate<Job> farEnough) throws IOException {
         Reconnect reconnect = new Reconnect(client, session);
+        var notes = new WaitNotes(session);
         while (true) {
             Job job =
-                    reconnect
-                            .read(() -> client.jobs().await(id, WaitHeaders.END, Long.MAX_VALUE))
-                            .value();
-            if (ended(job)) {
+                    reconnect.read(() -> client.jobs().await(id, goal, notes.maxMillis())).value();
+            if (ended(job) || farEnough.test(job)) {
                 return job;
             }
+            notes.note(job);
             pauseUnlessHeld();
         }
     }
@@ -56,10 +88,10 @@ public final class JobWatch {
 
     /// {@return the exit code for a job that has ended: its own, or the one for how it ended}
     int exitCode(Job job) {
-        return exitCode(job.metadata().id(), job.status());
+        return exitCode(JobColumns.name(job), job.status());
     }
 
-    int exitCode(long id, JobStatus status) {
+    int exitCode(String id, JobStatus status) {
         String state = status.state();
         if (state.equals("COMPLETED")) {
             return ExitCode.OK;

@@ -12,18 +12,29 @@ import io.stoker.cli.output.LocalZone;
 import io.stoker.cli.output.PagedListing;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Items;
 import io.stoker.client.Query;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.model.reason.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker jobs`: who runs, who waits.
 public final class JobsVerb extends NamedVerb {
+    private static final List<String> FILTERS =
+            List.of(
+                    "-a", "--state", "-q", "-u", "--mine", "--realm", "-l", "--grep", "--since",
+                    "--until");
+
     public JobsVerb() {
         super(
                 "jobs",
@@ -31,6 +42,7 @@ public final class JobsVerb extends NamedVerb {
                 "List pending and running jobs; -a includes finished ones.",
                 List.of(
                         "stoker jobs",
+                        "stoker jobs --mine",
                         "stoker jobs --cluster all",
                         "stoker jobs -a --queue research/nlp",
                         "stoker jobs --state FAILED,TIMED_OUT -o wide",
@@ -43,6 +55,7 @@ public final class JobsVerb extends NamedVerb {
         Options.text(spec, "STATES", "Only these states, such as RUNNING,PENDING.", "--state");
         Options.text(spec, "QUEUE", "Only this queue.", "-q", "--queue");
         Options.text(spec, "USER", "Only jobs of this user.", "-u", "--user");
+        Options.flag(spec, "Only your own jobs.", "--mine");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(
                 spec,
@@ -66,51 +79,115 @@ public final class JobsVerb extends NamedVerb {
         ClusterOption.declareTimeout(spec, "all");
     }
 
-    @Override
-    public int run(Arguments arguments, Session session) {
-        String states = arguments.text("--state").orElse("").toUpperCase(Locale.ROOT);
+    private static Query filters(Arguments arguments, StokerClient client, Session session) {
+        String states = String.join(",", states(arguments));
         boolean timed = arguments.has("--since") || arguments.has("--until");
         String usual = arguments.has("-a") || timed ? null : "active";
-        Query filters =
-                Query.NONE
-                        .with("state", states.isEmpty() ? usual : states)
-                        .with("queue", arguments.textOrNull("-q"))
-                        .with("user", arguments.textOrNull("-u"))
-                        .with("since", arguments.textOrNull("--since"))
-                        .with("until", arguments.textOrNull("--until"))
-                        .with("zone", timed ? LocalZone.id() : null)
-                        .with("realm", arguments.textOrNull("--realm"))
-                        .with("labelSelector", arguments.textOrNull("-l"))
-                        .with("q", arguments.textOrNull("--grep"));
+        return Query.NONE
+                .with("state", states.isEmpty() ? usual : states)
+                .with("queue", arguments.textOrNull("-q"))
+                .with("user", new JobNames(client, session).user(arguments))
+                .with("since", arguments.textOrNull("--since"))
+                .with("until", arguments.textOrNull("--until"))
+                .with("zone", timed ? LocalZone.id() : null)
+                .with("realm", arguments.textOrNull("--realm"))
+                .with("labelSelector", arguments.textOrNull("-l"))
+                .with("q", arguments.textOrNull("--grep"))
+                .with("sort", "metadata.id");
+    }
+
+    private static List<String> states(Arguments arguments) {
+        return List.of(
+                arguments.text("--state").orElse("").toUpperCase(Locale.ROOT).split(",", -1));
+    }
+
+    /// Reads a list with the waiting tasks of running arrays, which a controller before 0.5.0
+    /// refuses.
+    private static <T> T withWaitingTasks(
+            Query query, Arguments arguments, OutputFormat format, Function<Query, T> read) {
+        if (states(arguments).contains("PENDING")) {
+            try {
+                return read.apply(
+                        query.with("waitingTasks", format.forPeople() ? "grouped" : "each"));
+            } catch (ClientException refused) {
+                if (refused.kind() != ClientException.Kind.INVALID) {
+                    throw refused;
+                }
+            }
+        }
+        return read.apply(query);
+    }
+
+    /// The name of a running array would hand its waiting tasks to `cancel` too. Its running tasks
+    /// have names of their own.
+    private static Items<Job> withoutWaitingTasks(
+            Items<Job> page, Arguments arguments, OutputFormat format) {
+        List<String> states = states(arguments);
+        if (format != OutputFormat.NAME
+                || !states.contains("RUNNING")
+                || states.contains("PENDING")
+                || states.contains("ACTIVE")) {
+            return page;
+        }
+        return new Items<>(
+                page.values().stream()
+                        .filter(job ->
+                                job.status().tasks() == null || job.status().tasks().pending() == 0)
+                        .toList(),
+                page.json());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) {
         int most = arguments.whole("--limit", 1, 1_000_000).orElse(1_000L).intValue();
-        OutputFormat format = Listing.format(arguments);
-        format = arguments.has("-w") && format == OutputFormat.TABLE ? OutputFormat.WIDE : format;
+        OutputFormat asked = Listing.format(arguments);
+        OutputFormat format =
+                arguments.has("-w") && asked == OutputFormat.TABLE ? OutputFormat.WIDE : asked;
         Listing<Job> listing = JobColumns.listing(session.ink());
-        Query sorted = listing.narrow(filters.with("sort", "metadata.id"), format);
-        var all = AllClusters.ask(arguments, session, client -> client.jobs().list(sorted, most));
+        Function<StokerClient, Query> query =
+                client -> listing.narrow(filters(arguments, client, session), format);
+        var all =
+                AllClusters.ask(
+                        arguments,
+                        session,
+                        client ->
+                                withWaitingTasks(
+                                        query.apply(client),
+                                        arguments,
+                                        format,
+                                        one ->
+                                                withoutWaitingTasks(
+                                                        client.jobs().list(one, most),
+                                                        arguments,
+                                                        format)));
         if (all.isPresent()) {
             return AllClusters.printItems(all.get(), listing, format);
         }
         var list = new PagedListing<>(listing, session, format);
         Map<String, Integer> counts = new LinkedHashMap<>();
-        Servers.client(arguments, session)
-                .jobs()
-                .pages(
-                        sorted,
-                        most,
-                        list.andThen(page ->
-                                page.values()
-                                        .forEach(job ->
-                                                counts.merge(
-                                                        job.status()
-                                                                .state()
-                                                                .toLowerCase(Locale.ROOT),
-                                                        1,
-                                                        Integer::sum))));
+        StokerClient client = Servers.client(arguments, session);
+        Consumer<Items<Job>> print =
+                page -> {
+                    list.accept(withoutWaitingTasks(page, arguments, format));
+                    page.values()
+                            .forEach(job ->
+                                    counts.merge(
+                                            job.status().state().toLowerCase(Locale.ROOT),
+                                            1,
+                                            Integer::sum));
+                };
+        withWaitingTasks(
+                query.apply(client),
+                arguments,
+                format,
+                one -> {
+                    client.jobs().pages(one, most, print);
+                    return list;
+                });
         list.finish();
         if (format.forPeople() && counts.isEmpty()) {
             session.say(
-                    arguments.has("-a") || filters.text().contains("&")
+                    FILTERS.stream().anyMatch(arguments::has)
                             ? "No matching jobs."
                             : "No pending or running jobs. `stoker jobs -a` shows finished ones.");
             return ExitCode.OK;

@@ -3,11 +3,15 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
+import io.stoker.api.stream.LogChanges;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.WaitNotes;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.log.LinePages;
+import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.io.IOException;
@@ -21,6 +25,8 @@ final class LogFollower {
     private final Session session;
     private final JobWatch watch;
     private final Reconnect reconnect;
+    private final WaitNotes notes;
+    private boolean anyTaskRan;
 
     LogFollower(StokerClient client, Session session) {
         this(new Reconnect(client, session), session);
@@ -30,6 +36,7 @@ final class LogFollower {
         this.reconnect = reconnect;
         this.client = reconnect.client();
         this.session = session;
+        this.notes = new WaitNotes(session);
         this.watch = new JobWatch(client, session);
     }
 
@@ -64,10 +71,20 @@ final class LogFollower {
                         () -> LogSource.replicas(client, name));
     }
 
+    private LogChanges awaitTasks(String id, Query query, long millis) {
+        if (!anyTaskRan) {
+            notes.note(client.jobs().get(id).value());
+        }
+        long held = anyTaskRan ? millis : Math.min(millis, notes.maxMillis());
+        LogChanges changes = client.jobs().awaitLogChanges(id, query, held).value();
+        anyTaskRan |= !changes.items().isEmpty();
+        return changes;
+    }
+
     private int followTasks(String id, LineChoice choice) throws IOException {
         new GroupFollower(reconnect, session, choice, "task")
                 .follow(
-                        (query, millis) -> client.jobs().awaitLogChanges(id, query, millis).value(),
+                        (query, millis) -> awaitTasks(id, query, millis),
                         () -> JobWatch.ended(client.jobs().get(id).value()),
                         () -> LogSource.tasks(client, id));
         return session.out().checkError() ? ExitCode.OK : watch.exitCode(job(id));
@@ -92,6 +109,7 @@ final class LogFollower {
         long millis = client.connection().hasConnected() ? Long.MAX_VALUE : 0;
         Job job = awaitAttempt(id, 1, millis);
         if (job.status().tasks() != null) {
+            anyTaskRan = !job.status().state().equals("PENDING");
             return followTasks(id, choice);
         }
         var attempts = new Attempts(id, choice, fromFirst);
@@ -100,7 +118,12 @@ final class LogFollower {
 
     private Job awaitAttempt(String id, long number, long millis) {
         String goal = WaitHeaders.ATTEMPT + number;
-        return reconnect.read(() -> client.jobs().await(id, goal, millis)).value();
+        long held = Math.min(millis, notes.maxMillis());
+        Job job = reconnect.read(() -> client.jobs().await(id, goal, held)).value();
+        if (job.status().state().equals("PENDING")) {
+            notes.note(job);
+        }
+        return job;
     }
 
     private boolean controllerWaits() {
@@ -175,6 +198,7 @@ final class LogFollower {
                 } else if (ended && (attempt == 0 || ++quietLooks >= FINAL_LOOKS)) {
                     return finish(job, job.status());
                 } else {
+                    notes.note(job);
                     watch.pause();
                 }
             }
@@ -204,7 +228,7 @@ final class LogFollower {
         private int finish(Job job, JobStatus end) {
             pages.ifPresent(LinePages::finishLine);
             session.out().flush();
-            return watch.exitCode(job.metadata().id(), end);
+            return watch.exitCode(JobColumns.name(job), end);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -8,7 +9,9 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.log.LinePages;
@@ -21,6 +24,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker logs`: what a job's workers wrote.
@@ -94,7 +98,22 @@ public final class LogsVerb extends NamedVerb {
         String word = arguments.only("job id or name");
         StokerClient client = Servers.client(arguments, session);
         LineChoice choice = choice(arguments);
-        Optional<String> id = JobNames.find(client, session, word);
+        var names = new JobNames(client, session);
+        if (JobNames.isRange(word) && !arguments.has("-f")) {
+            Set<String> ids = Set.copyOf(names.all(word, JobNames.Match.NEWEST));
+            if (ids.size() > 1) {
+                List<LogSource> tasks =
+                        LogSource.tasks(client, word.substring(0, word.indexOf('_')));
+                return printTasks(
+                        client,
+                        session,
+                        word,
+                        tasks.stream().filter(task -> ids.contains(task.id())).toList(),
+                        attempt(arguments),
+                        choice);
+            }
+        }
+        Optional<String> id = names.find(word, JobNames.Match.NEWEST);
         if (id.isPresent()) {
             return printJob(client, arguments, session, id.get(), choice);
         }
@@ -119,8 +138,11 @@ public final class LogsVerb extends NamedVerb {
             new LogFollower(client, session).followService(name, choice);
         } else if (!printAll(
                 client, session, LogSource.replicas(client, name), attempt(arguments), choice)) {
+            String why = Cells.text(client.services().get(name).value().status().message());
             throw new CliFailure(
-                    ExitCode.NOT_FOUND, "no replica of service %s has a log yet".formatted(name));
+                    ExitCode.NOT_FOUND,
+                    "no replica of service %s has a log yet%s"
+                            .formatted(name, why.isEmpty() ? "" : "; " + why));
         }
         return ExitCode.OK;
     }
@@ -144,7 +166,8 @@ public final class LogsVerb extends NamedVerb {
             // An array has no log of its own.
             if (refused.kind() == ClientException.Kind.INVALID
                     && client.jobs().get(id).value().status().tasks() != null) {
-                return printTasks(client, session, id, attempt, choice);
+                return printTasks(
+                        client, session, id, LogSource.tasks(client, id), attempt, choice);
             }
             throw refused;
         }
@@ -153,17 +176,36 @@ public final class LogsVerb extends NamedVerb {
             String why = pages.missing();
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
-                    "job %s has no log%s".formatted(id, why.isEmpty() ? " yet" : ": " + why));
+                    "job %s has no log%s"
+                            .formatted(
+                                    id,
+                                    why.isEmpty() ? " yet" + whyPending(client, id) : ": " + why));
         }
         return ExitCode.OK;
     }
 
     private static int printTasks(
-            StokerClient client, Session session, String id, long attempt, LineChoice choice) {
-        if (!printAll(client, session, LogSource.tasks(client, id), attempt, choice)) {
-            throw new CliFailure(ExitCode.NOT_FOUND, "no task of array %s has a log".formatted(id));
+            StokerClient client,
+            Session session,
+            String id,
+            List<LogSource> tasks,
+            long attempt,
+            LineChoice choice) {
+        if (!printAll(client, session, tasks, attempt, choice)) {
+            throw new CliFailure(
+                    ExitCode.NOT_FOUND,
+                    "no task of array %s has a log%s"
+                            .formatted(id, whyPending(client, id.split("_")[0])));
         }
         return ExitCode.OK;
+    }
+
+    private static String whyPending(StokerClient client, String id) {
+        JobStatus.Reason reason = client.jobs().get(id).value().status().reason();
+        return reason == null
+                ? ""
+                : "; it is pending: %s\n  `stoker logs %s -f` waits for its output."
+                        .formatted(reason.message(), id);
     }
 
     /// {@return whether any of them has a log}

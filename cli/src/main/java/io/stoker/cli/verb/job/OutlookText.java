@@ -6,14 +6,17 @@ import io.stoker.api.job.DeadlineStatus;
 import io.stoker.api.job.EstimatedStart;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.ForecastText;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What `why`, `estimate`, `job` and `submit` say about a job's start and its deadline.
 final class OutlookText {
     private OutlookText() {}
 
-    static void printStart(@Nullable EstimatedStart start, Session session) {
+    static void printStart(@Nullable EstimatedStart start, boolean wide, Session session) {
         if (start == null) {
             return;
         }
@@ -21,15 +24,17 @@ final class OutlookText {
                 .println(
                         start.p50() == null
                                 ? "  no start is expected within a year; if it waits for other jobs, time limits would allow a forecast"
-                                : "  expected start %s (P10 %s, P90 %s)"
-                                        .formatted(
-                                                time(start.p50()),
-                                                time(start.p10()),
-                                                time(start.p90())));
-        session.out()
-                .println(
-                        "    forecast of %d s ago, from %s"
-                                .formatted(Math.round(start.ageSeconds()), start.basis()));
+                                : "  expected start " + ForecastText.of(start, Instant.now()));
+        if (wide) {
+            session.out()
+                    .printf(
+                            "    median %s, P10 %s, P90 %s%n    forecast of %d s ago, from %s%n",
+                            time(start.p50()),
+                            time(start.p10()),
+                            time(start.p90()),
+                            Math.round(start.ageSeconds()),
+                            start.basis());
+        }
         if (start.endedEarly() != null) {
             session.out().println("    forecast cut short: " + start.endedEarly());
         }
@@ -70,7 +75,11 @@ final class OutlookText {
     }
 
     private static String blocker(BlockingJob blocker) {
-        String who = "job %s of %s".formatted(blocker.job(), blocker.owner());
+        String who =
+                "job %s of %s"
+                        .formatted(
+                                Objects.requireNonNullElse(blocker.task(), blocker.job()),
+                                blocker.owner());
         String release = blocker.expectedRelease();
         if (blocker.gpus() == 0 && release == null) {
             return who + " has not finished";

@@ -9,6 +9,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.WaitNotes;
 import io.stoker.cli.verb.attach.JobInput;
 import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.cli.verb.log.LineChoice;
@@ -18,12 +19,10 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
-import io.stoker.spec.json.JsonWriter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -72,7 +71,7 @@ public final class RunVerb extends NamedVerb {
             JobRequest named =
                     JobRequest.ofCommand(
                             command.isEmpty() ? List.of("shell") : command, arguments, session);
-            JobRequest hold = with(named, "run", Json.of(Interactive.HOLD));
+            JobRequest hold = named.with("run", Json.of(Interactive.HOLD));
             return attach(
                     destination(hold, arguments, session),
                     hold,
@@ -85,7 +84,7 @@ public final class RunVerb extends NamedVerb {
         }
         JobRequest request = JobRequest.ofCommand(arguments.command(), arguments, session);
         if (arguments.text("--retries").isEmpty()) {
-            request = with(request, "retries", Json.of(0));
+            request = request.with("retries", Json.of(0));
         }
         Destination target = destination(request, arguments, session);
         StokerClient client = target.client();
@@ -140,24 +139,14 @@ public final class RunVerb extends NamedVerb {
             Destination target, JobRequest request, RemoteCommand command, Session session)
             throws IOException {
         StokerClient client = target.client();
-        String id = withInput(with(request, "retries", Json.of(0))).submit(target, session);
+        String id = withInput(request.with("retries", Json.of(0))).submit(target, session);
         session.say(session.errInk().dim("job " + id));
         AtomicBoolean over = new AtomicBoolean();
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(() -> cancel(client, id, over, session), "cancel"));
-        long tellAt = System.nanoTime() + 2_000_000_000L;
-        AtomicBoolean told = new AtomicBoolean();
         Job job =
                 JobInput.awaitStart(
-                        new Reconnect(client, session),
-                        id,
-                        _ -> {
-                            if (System.nanoTime() > tellAt && !told.getAndSet(true)) {
-                                session.say(
-                                        "The job is pending; `stoker why %s` says why. Ctrl-C cancels it."
-                                                .formatted(id + target.flag()));
-                            }
-                        });
+                        new Reconnect(client, session), id, new WaitNotes(session)::note);
         int code =
                 JobWatch.ended(job)
                         ? new JobWatch(client, session).exitCode(job)
@@ -170,7 +159,7 @@ public final class RunVerb extends NamedVerb {
         Map<String, Json> labels =
                 new LinkedHashMap<>(JsonReader.read(request.body()).at("labels").fields());
         labels.put(Interactive.INPUT, Json.of("client"));
-        return with(request, "labels", new Json.Obj(labels));
+        return request.with("labels", new Json.Obj(labels));
     }
 
     /// Shows the output of a job, and ends with its exit code.
@@ -196,18 +185,6 @@ public final class RunVerb extends NamedVerb {
         int code = follower.followNew(id, firstOnly ? LineChoice.ALL.ofRanks("0") : LineChoice.ALL);
         over.set(true);
         return code;
-    }
-
-    /// A person watches: a command that fails has failed.
-    private static JobRequest with(JobRequest request, String key, Json value) {
-        Map<String, Json> job = new LinkedHashMap<>(JsonReader.read(request.body()).fields());
-        job.put(key, value);
-        return new JobRequest(
-                JsonWriter.line(new Json.Obj(job)),
-                request.origin(),
-                Optional.empty(),
-                false,
-                request.variables());
     }
 
     private static void cancel(

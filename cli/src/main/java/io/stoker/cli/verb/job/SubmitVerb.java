@@ -31,6 +31,7 @@ import io.stoker.model.reason.Plural;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.text.ShellText;
 import io.stoker.spec.text.Umask;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -74,7 +75,8 @@ public final class SubmitVerb extends NamedVerb {
         JobRequest.declare(spec);
         Options.text(
                 spec, "PERCENT", "Share of requests for a service's new revision.", "--canary");
-        Options.flag(spec, "Wait until the job ends; exit with its code.", "-W", "--wait");
+        Options.flag(
+                spec, "Wait until the job or workflow ends; exit with its code.", "-W", "--wait");
         Options.flag(spec, "Follow its logs until its end; exit with its code.", "-f", "--follow");
         Options.flag(spec, "Print only the job id.", "--parsable");
         Options.flag(spec, "Validate the job without submitting it.", "--dry-run");
@@ -101,18 +103,23 @@ public final class SubmitVerb extends NamedVerb {
         if (arguments.has("--explain")) {
             return ScriptNotes.explain(request, session);
         }
+        OutputFormat format = Listing.format(arguments);
+        boolean waits = arguments.has("-f") || arguments.has("-W");
+        if (waits && request.isSchedule()) {
+            throw CliFailure.usage(
+                    "--wait, --follow: a schedule has no job to wait for; leave the option out");
+        }
         Manner manner = request.script().map(SlurmScript.Job::manner).orElse(Manner.USUAL);
         request.script().ifPresent(script -> ScriptNotes.tell(script, request.origin(), session));
         Destination target =
                 Destination.of(arguments, session, () -> request.withoutUpload(session), true);
         StokerClient client = target.client();
         if (manner.testOnly()) {
-            return EstimateVerb.estimate(client, request, Listing.format(arguments), session);
+            return EstimateVerb.estimate(client, request, format, session);
         }
         boolean dry = arguments.has("--dry-run");
         String key = arguments.text("--idempotency-key").orElseGet(ServerClient::newKey);
         Reply<? extends Record> reply = request.submit(target, dry, key, session);
-        OutputFormat format = Listing.format(arguments);
         if (reply.value() instanceof Schedule schedule) {
             return scheduled(arguments, session, schedule, reply);
         }
@@ -120,7 +127,11 @@ public final class SubmitVerb extends NamedVerb {
             return ServiceVerb.submitted(arguments, session, service, reply);
         }
         if (reply.value() instanceof SubmittedWorkflow workflow) {
-            return workflow(arguments, session, workflow, reply);
+            print(arguments, session, workflow, reply);
+            session.out().flush();
+            return waits && !dry
+                    ? new WorkflowWait(client, session, arguments.has("-f")).await(workflow)
+                    : ExitCode.OK;
         }
         Optional<String> chosen = target.choice().flatMap(Choice::cluster);
         Json json =
@@ -147,7 +158,7 @@ public final class SubmitVerb extends NamedVerb {
                                     // With `any` the key is new, so a replay is this command's own
                                     // retry.
                                     reply.replayed() && chosen.isEmpty(),
-                                    arguments.has("-f") || arguments.has("-W")));
+                                    waits));
         } else if (!manner.quiet()) {
             JobColumns.listing(session.ink()).printOne(session, format, json, job);
         }
@@ -168,13 +179,11 @@ public final class SubmitVerb extends NamedVerb {
         return code;
     }
 
-    private static int workflow(
+    private static void print(
             Arguments arguments, Session session, SubmittedWorkflow workflow, Reply<?> reply) {
         OutputFormat format = Listing.format(arguments);
         List<SubmittedWorkflow.Step> jobs = workflow.jobs();
-        if (arguments.has("-f") || arguments.has("-W")) {
-            session.say("A workflow has several jobs; --wait and --follow are for one.");
-        }
+
         if (!format.forPeople()) {
             new Listing<SubmittedWorkflow>(
                             "workflow",
@@ -202,7 +211,6 @@ public final class SubmitVerb extends NamedVerb {
                                 job.id(), job.name(), needs.isEmpty() ? "" : "  needs " + needs);
             }
         }
-        return ExitCode.OK;
     }
 
     private static int scheduled(
@@ -224,9 +232,7 @@ public final class SubmitVerb extends NamedVerb {
                                             : "Replaced the schedule ";
             session.out().println(made + name + ". " + ScheduleVerb.nextTimes(schedule));
         }
-        if (arguments.has("-f") || arguments.has("-W")) {
-            session.say("There is no job to wait for yet: `stoker schedule show " + name + "`.");
-        }
+
         return ExitCode.OK;
     }
 
@@ -240,7 +246,7 @@ public final class SubmitVerb extends NamedVerb {
             }
             return JobRequest.ofCommand(arguments.command(), arguments, session);
         }
-        SubmittedFile file = SubmittedFile.read(words.getFirst(), session);
+        SubmittedFile file = read(words, session);
         if (file.isScript()) {
             List<String> all = new ArrayList<>(words.subList(1, words.size()));
             all.addAll(arguments.command());
@@ -263,6 +269,20 @@ public final class SubmitVerb extends NamedVerb {
                             .formatted(Plural.of(words.size(), "argument")));
         }
         return JobRequest.ofFile(file, arguments, session);
+    }
+
+    /// A word that is no job file may be a program.
+    private static SubmittedFile read(List<String> words, Session session) {
+        try {
+            return SubmittedFile.read(words.getFirst(), session);
+        } catch (CliFailure failed) {
+            if (words.size() == 1 && words.getFirst().contains(".")) {
+                throw failed;
+            }
+            throw new CliFailure(
+                    failed.exitCode(),
+                    failed.words() + "\n  Put `--` before a command: -- " + ShellText.line(words));
+        }
     }
 
     private static String submitted(Job job, Destination target, boolean replayed, boolean stays) {

@@ -8,9 +8,10 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.verb.EachName;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
+import io.stoker.client.StokerClient;
 import io.stoker.model.TimeRules;
 import io.stoker.model.reason.Plural;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class UpdateVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB...", "Ids of jobs.");
+        Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + ".");
         Options.text(
                 spec,
                 "DURATION",
@@ -70,16 +71,18 @@ public final class UpdateVerb extends NamedVerb {
                 arguments.names(
                         "job", "expected the id of a job, such as `stoker update 12 --time 8h`");
         List<JobEdit> edits = edits(arguments);
-        Jobs jobs = Servers.client(arguments, session).jobs();
-        return EachName.run(
-                "job",
-                ids,
-                session,
-                id -> {
-                    for (int i = 0; i < edits.size(); i++) {
-                        edits.get(i).apply(jobs, id, i == edits.size() - 1, arguments, session);
-                    }
-                });
+        StokerClient client = Servers.client(arguments, session);
+        Jobs jobs = client.jobs();
+        return new JobNames(client, session)
+                .each(
+                        ids,
+                        JobNames.Match.UNFINISHED,
+                        (id, _) -> {
+                            for (int i = 0; i < edits.size(); i++) {
+                                edits.get(i)
+                                        .apply(jobs, id, i == edits.size() - 1, arguments, session);
+                            }
+                        });
     }
 
     private static List<JobEdit> edits(Arguments arguments) {
@@ -162,9 +165,11 @@ public final class UpdateVerb extends NamedVerb {
                                         examples().getFirst(),
                                         Plural.of(words.size(), "argument")));
             }
-            String id = arguments.names("job").getFirst();
-            edit(option, words.getLast(), arguments)
-                    .apply(Servers.client(arguments, session).jobs(), id, true, arguments, session);
+            JobEdit edit = edit(option, words.getLast(), arguments);
+            StokerClient client = Servers.client(arguments, session);
+            String id =
+                    new JobNames(client, session).one(words.getFirst(), JobNames.Match.UNFINISHED);
+            edit.apply(client.jobs(), id, true, arguments, session);
             return ExitCode.OK;
         }
     }

@@ -8,6 +8,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
@@ -38,7 +39,7 @@ public final class WaitVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB...", "Ids of jobs, arrays or their tasks.");
+        Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + ".");
         Options.text(
                 spec, "TIME", "Exit with 124 after this time; the jobs continue.", "--timeout");
         Options.server(spec);
@@ -55,14 +56,17 @@ public final class WaitVerb extends NamedVerb {
         var reconnect = new Reconnect(client, session);
         // A mistyped id fails now, and not after the jobs before it have ended.
         Map<String, Job> jobs = new LinkedHashMap<>();
-        ids.forEach(id -> jobs.put(id, reconnect.read(() -> client.jobs().get(id)).value()));
+        var names = new JobNames(client, session);
+        ids.stream()
+                .flatMap(word -> names.all(word, JobNames.Match.UNFINISHED).stream())
+                .forEach(id -> jobs.put(id, reconnect.read(() -> client.jobs().get(id)).value()));
 
         var watch = new JobWatch(client, session);
         int firstFailure = ExitCode.OK;
         for (Map.Entry<String, Job> job : jobs.entrySet()) {
             long leftMillis = timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
             int code =
-                    watch.exitCode(
+                    watch.explainedExitCode(
                             JobWatch.ended(job.getValue())
                                     ? job.getValue()
                                     : awaitEnd(watch, job.getKey(), leftMillis));

@@ -7,11 +7,13 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
@@ -41,10 +43,10 @@ public final class WhyVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         String word = arguments.only("job id or name");
         StokerClient client = Servers.client(arguments, session);
-        String id = JobNames.require(client, session, word);
+        String id = new JobNames(client, session).one(word, JobNames.Match.NEWEST);
         Reply<Why> reply = client.jobs().why(id);
         Why why = reply.value();
-        String shownId = id.matches("\\d+_\\d+") ? id : String.valueOf(why.job());
+
         Listing.printDocument(
                 session,
                 Listing.format(arguments),
@@ -52,13 +54,19 @@ public final class WhyVerb extends NamedVerb {
                 () -> {
                     session.out()
                             .println(
-                                    session.ink().bold("Job " + shownId)
+                                    session.ink()
+                                                    .bold(
+                                                            "Job "
+                                                                    + JobColumns.name(
+                                                                            client.jobs()
+                                                                                    .get(id)
+                                                                                    .value()))
                                             + "  "
                                             + session.ink().state(why.state()));
                     if (arguments.has("--priority")) {
                         printPriority(why, session);
                     } else {
-                        print(why, session);
+                        print(why, Listing.format(arguments) == OutputFormat.WIDE, session);
                     }
                 });
         return ExitCode.OK;
@@ -116,7 +124,7 @@ public final class WhyVerb extends NamedVerb {
                 .formatted(position.queue(), position.overall(), position.of());
     }
 
-    static void print(Why why, Session session) {
+    static void print(Why why, boolean wide, Session session) {
         PrintStream out = session.out();
         out.println("  " + Table.printable(why.summary()));
         if (why.position() != null) {
@@ -135,10 +143,10 @@ public final class WhyVerb extends NamedVerb {
         if (why.deadline() != null) {
             out.println("  " + OutlookText.deadline(why.deadline()).strip());
         }
-        if (why.decision() != null) {
+        if (wide && why.decision() != null) {
             out.println("  last decision: stoker decision %s".formatted(why.decision()));
         }
-        OutlookText.printStart(why.estimate(), session);
+        OutlookText.printStart(why.estimate(), wide, session);
         OutlookText.printAdvice(
                 Cells.items(why.blockers()), Cells.items(why.whatWouldHelp()), session);
         why.history()

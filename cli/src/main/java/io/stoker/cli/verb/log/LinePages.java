@@ -7,6 +7,7 @@ import io.stoker.cli.output.LocalZone;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
+import io.stoker.spec.document.Redraws;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import java.time.Instant;
@@ -36,6 +37,7 @@ public final class LinePages {
     private final LineChoice choice;
     private final Set<String> notes = new HashSet<>();
     private final Set<Integer> members = new HashSet<>();
+    private final ProgressBars bars;
     private String sourceKind = "";
     private String cursor = "";
     private boolean open;
@@ -53,6 +55,7 @@ public final class LinePages {
         this.session = session;
         this.choice = choice;
         this.jobId = jobId;
+        this.bars = new ProgressBars(session.rawOut());
         this.query = choice.query(attempt);
     }
 
@@ -116,7 +119,10 @@ public final class LinePages {
                     .items()
                     .forEach(line -> session.out().println(JsonWriter.line(named(line))));
         } else {
-            page.items().forEach(line -> print(line, several));
+            page.items().forEach(line -> print(line, several, follow));
+        }
+        if (end.isPresent() || !follow && !page.more()) {
+            bars.flush();
         }
         int silent = 0;
         for (LogLines.MissingRank one : page.missing()) {
@@ -175,13 +181,14 @@ public final class LinePages {
 
     /// Ends a line that has not ended.
     public void finishLine() {
+        bars.flush();
         if (open) {
             session.out().println();
             open = false;
         }
     }
 
-    private void print(LogLines.Line line, boolean several) {
+    private void print(LogLines.Line line, boolean several, boolean follow) {
 
         if (line.memberNumber() instanceof Integer member
                 && member != line.rank()
@@ -194,22 +201,23 @@ public final class LinePages {
         if (session.terminal().outInteractive()) {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
         }
-        String time = choice.form() == LineChoice.Form.TIMED && !open ? time(line) : "";
+        boolean timed = choice.form() == LineChoice.Form.TIMED;
         if (several || isLabelled()) {
             String origin =
-                    (isLabelled() ? session.ink().dim("[" + jobId + "] ") : "")
+                    (timed ? time(line) : "")
+                            + (isLabelled() ? session.ink().dim("[" + jobId + "] ") : "")
                             + (several ? rank(line.rank()) : "");
-            session.rawOut().println(time + origin + newestOfLine(text));
+            bars.print(line, origin, text, follow);
             return;
         }
+        String start = timed && !open ? time(line) : "";
+        if (timed && Redraws.in(text)) {
+            // The bar would draw over its time.
+            start = (open ? "\r" : "") + time(line);
+            text = Redraws.newest(text);
+        }
         open = line.open();
-        session.rawOut().print(time + text + (open ? "" : "\n"));
-    }
-
-    /// A progress bar writes over itself: only what stood there last is worth a line.
-    private static String newestOfLine(String text) {
-        String line = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
-        return line.substring(line.lastIndexOf('\r') + 1);
+        session.rawOut().print(start + text + (open ? "" : "\n"));
     }
 
     private String time(LogLines.Line line) {

@@ -12,6 +12,7 @@ import io.stoker.client.Reply;
 import io.stoker.client.Services;
 import java.util.List;
 import java.util.function.BiFunction;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// The verbs of `stoker service` that restart a service and steer its canary.
 final class RolloutVerbs {
@@ -82,17 +83,26 @@ final class RolloutVerbs {
                 List.of("stoker service " + name + " chat"),
                 spec -> {
                     ServiceVerb.oneService(spec);
-                    Options.flag(spec, "Wait until the rollout is complete.", "-W", "--wait");
+                    declareWait(spec);
                 },
                 (arguments, session) -> {
                     var client = Servers.client(arguments, session);
                     String service = ServiceVerb.name(arguments);
                     print(arguments, session, result, call.apply(client.services(), service));
-                    session.out().flush();
-                    return arguments.has("-W")
-                            ? ServiceText.await(client, service, Long.MAX_VALUE, session)
-                            : ExitCode.OK;
+                    return awaitIfAsked(service, arguments, session);
                 });
+    }
+
+    static void declareWait(CommandSpec spec) {
+        Options.flag(spec, "Wait until the rollout is complete.", "-W", "--wait");
+    }
+
+    static int awaitIfAsked(String service, Arguments arguments, Session session) {
+        session.out().flush();
+        return arguments.has("-W")
+                ? ServiceText.await(
+                        Servers.client(arguments, session), service, Long.MAX_VALUE, session)
+                : ExitCode.OK;
     }
 
     private static int print(

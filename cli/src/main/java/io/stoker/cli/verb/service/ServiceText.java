@@ -4,8 +4,10 @@ import io.stoker.api.service.InferenceService;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.UseText;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.WaitNotes;
 import io.stoker.client.StokerClient;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -155,6 +157,7 @@ final class ServiceText {
                                 Duration.ofMillis(timeoutMillis)
                                         .minusNanos(System.nanoTime() - began));
         String shown = "";
+        var notes = new WaitNotes(session);
         while (true) {
             InferenceService.Status status =
                     reconnect.read(() -> client.services().get(name)).value().status();
@@ -176,6 +179,10 @@ final class ServiceText {
                                     .formatted(canary.revision(), canary.percent(), name));
                 }
                 return ExitCode.OK;
+            }
+            String why = Cells.text(status.message());
+            if (!why.isEmpty()) {
+                notes.note(why.replaceAll("\\d", ""), 0, "  " + why);
             }
             if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) >= timeoutMillis) {
                 throw new CliFailure(

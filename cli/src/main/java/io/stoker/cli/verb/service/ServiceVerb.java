@@ -114,6 +114,7 @@ public final class ServiceVerb {
                 spec -> {
                     Options.words(spec, NAME, "Service name.");
                     Options.text(spec, "REVISION", "Revision; default the previous one.", "--to");
+                    RolloutVerbs.declareWait(spec);
                     Options.outputAndServer(spec);
                 },
                 ServiceVerb::rollback);
@@ -129,6 +130,7 @@ public final class ServiceVerb {
         Options.text(spec, "N", "The same as N.", "--replicas");
         Options.text(spec, "N", "Minimum number of replicas.", "--min");
         Options.text(spec, "N", "Maximum number of replicas.", "--max");
+        RolloutVerbs.declareWait(spec);
         Options.outputAndServer(spec);
     }
 
@@ -196,7 +198,7 @@ public final class ServiceVerb {
                         .services()
                         .scale(words.getFirst().replaceFirst("^service/", ""), change);
         InferenceService service = reply.value();
-        return print(
+        print(
                 arguments,
                 session,
                 reply,
@@ -207,6 +209,7 @@ public final class ServiceVerb {
                                         service.metadata().name(),
                                         ServiceText.scaling(service),
                                         service.status().desired()));
+        return RolloutVerbs.awaitIfAsked(service.metadata().name(), arguments, session);
     }
 
     private static @Nullable Integer number(Arguments arguments, String option) {
@@ -221,7 +224,7 @@ public final class ServiceVerb {
                 Servers.client(arguments, session)
                         .services()
                         .rollback(name(arguments), number(arguments, "--to"));
-        return print(
+        print(
                 arguments,
                 session,
                 reply,
@@ -230,6 +233,7 @@ public final class ServiceVerb {
                                 .printf(
                                         "service %s rolls back to revision %d%n",
                                         name(arguments), reply.value().status().revision()));
+        return RolloutVerbs.awaitIfAsked(name(arguments), arguments, session);
     }
 
     private static int delete(Arguments arguments, Session session) {

@@ -8,6 +8,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.ClusterOption;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.client.Query;
@@ -62,7 +63,7 @@ public final class SshVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "A running job.");
+        Options.words(spec, "JOB", "A running job's id or name.");
         Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
         Options.flag(
                 spec,
@@ -74,14 +75,12 @@ public final class SshVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         List<String> words = arguments.positionals();
-        if (words.isEmpty() || !words.getFirst().matches("\\d{1,18}(_\\d{1,9})?")) {
-            throw CliFailure.usage(
-                    "expected a job, such as `stoker ssh 12`, found "
-                            + (words.isEmpty() ? "none" : words.getFirst()));
+        if (words.isEmpty()) {
+            throw CliFailure.usage("expected a job, such as `stoker ssh 12`, found none");
         }
-        String job = words.getFirst();
         String rank = arguments.textOrNull("--rank");
         StokerClient client = Servers.client(arguments, session);
+        String job = new JobNames(client, session).one(words.getFirst(), JobNames.Match.UNFINISHED);
         // Refusals come now, with their own exit code, and leave no entry.
         client.jobs().tunnel(job, "exec", Query.NONE.with("rank", rank)).close();
         if (arguments.has("--stdio")) {

@@ -14,6 +14,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.LocalZone;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
 import io.stoker.client.Query;
@@ -59,9 +60,17 @@ public final class UsageVerb extends NamedVerb {
         Options.text(
                 spec, "ZONE", "Time zone of days and months; default this machine's.", "--zone");
         Options.text(spec, "USER", "Only this user.", "-u", "--user");
+        Options.flag(spec, "Only your own use.", "--mine");
         Options.text(spec, "QUEUE", "Only this queue and those below it.", "-q", "--queue");
         Options.outputAndServer(spec);
         ClusterOption.declareTimeout(spec, "all");
+    }
+
+    private static @Nullable String user(Arguments arguments, Session session) {
+        String named = arguments.textOrNull("-u");
+        return arguments.has("--mine") || "me".equals(named)
+                ? new JobNames(Servers.client(arguments, session), session).user(arguments)
+                : named;
     }
 
     @Override
@@ -77,7 +86,7 @@ public final class UsageVerb extends NamedVerb {
                         .with(
                                 "zone",
                                 arguments.text("--zone").orElse(tokens ? "UTC" : LocalZone.id()))
-                        .with("user", arguments.textOrNull("-u"))
+                        .with("user", user(arguments, session))
                         .with("queue", arguments.textOrNull("-q"));
         if (tokens) {
             return TokenTable.print(arguments, session, by, query);

@@ -9,9 +9,11 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.model.reason.Plural;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
@@ -42,12 +44,19 @@ public final class ProfileVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "[JOB]", "The job's id.");
+        Options.words(spec, "[JOB]", JobNames.HELP + ".");
         Options.text(
                 spec, "FILE", "A trace of PyTorch's profiler, for time by operator.", "--trace");
         Options.text(spec, "N", "How many operators to show; default 15.", "--top");
         Options.text(spec, "FORMAT", "table for text, json or yaml.", "-o", "--output");
         Options.server(spec);
+    }
+
+    private static Reply<JobProfile> profile(Arguments arguments, Session session) {
+        String word = arguments.only("job id or name");
+        StokerClient client = Servers.client(arguments, session);
+        return client.jobs()
+                .profile(new JobNames(client, session).one(word, JobNames.Match.NEWEST));
     }
 
     @Override
@@ -57,10 +66,7 @@ public final class ProfileVerb extends NamedVerb {
         Optional<Reply<JobProfile>> reply =
                 trace.isPresent() && arguments.positionals().isEmpty()
                         ? Optional.empty()
-                        : Optional.of(
-                                Servers.client(arguments, session)
-                                        .jobs()
-                                        .profile(arguments.only("job id")));
+                        : Optional.of(profile(arguments, session));
         long top = arguments.whole("--top", 1, 1_000_000).orElse((long) DEFAULT_TOP);
         List<OperatorTimes.Operator> operators =
                 trace.stream().flatMap(one -> one.operators().stream()).limit(top).toList();

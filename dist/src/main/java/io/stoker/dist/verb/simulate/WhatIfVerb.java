@@ -106,7 +106,7 @@ public final class WhatIfVerb extends NamedVerb {
                             ? List.of(changes)
                             : changes.stream().map(List::of).toList();
             Map<String, String> machines = machines(arguments);
-            arguments.texts("--job").forEach(WhatIfVerb::requireJobName);
+
             WhatIfSource source = WhatIfSource.of(arguments, session).among(machines, session);
             List<Long> jobs =
                     arguments.texts("--job").stream()
@@ -199,14 +199,27 @@ public final class WhatIfVerb extends NamedVerb {
                 "%s: expected a number of 0 or more, found %s".formatted(option, text));
     }
 
-    /// A typing error is reported before the state is fetched.
-    private static void requireJobName(String text) {
-        if (!text.matches("\\d{1,18}(_\\d{1,9})?")) {
-            throw CliFailure.usage("--job: expected a job's number, found " + text);
+    private static long named(String name, StateImage state) {
+        List<Long> ids =
+                state.jobs().stream()
+                        .filter(job ->
+                                job.spec().name().equals(name)
+                                        && job.spec().task().isEmpty()
+                                        && !job.state().terminal())
+                        .map(job -> job.id())
+                        .toList();
+        if (ids.size() != 1) {
+            throw CliFailure.usage(
+                    "--job: expected a job's number, or the name of one unfinished job, found "
+                            + name);
         }
+        return ids.getFirst();
     }
 
     private static long job(String text, StateImage state) {
+        if (!text.matches("\\d{1,18}(_\\d{1,9})?")) {
+            return named(text, state);
+        }
         if (text.contains("_")) {
             long array = Long.parseLong(text.split("_")[0]);
             int index = Integer.parseInt(text.split("_")[1]);

@@ -6,7 +6,9 @@ import io.stoker.api.explain.Remedy;
 import io.stoker.api.explain.WaitReason;
 import io.stoker.control.advice.Advice;
 import io.stoker.model.PendingReason;
+import io.stoker.server.api.job.JobShape;
 import io.stoker.server.http.Json;
+import io.stoker.server.view.Views;
 import java.util.List;
 
 /// What trying a job on a fork of the state found out, as JSON.
@@ -17,16 +19,17 @@ final class AdviceShape {
         return new WaitReason(reason.code(), reason.message());
     }
 
-    static List<BlockingJob> blockers(Advice advice) {
-        return advice.blockers().stream().map(AdviceShape::blocker).toList();
+    static List<BlockingJob> blockers(Advice advice, Views views) {
+        return advice.blockers().stream().map(job -> blocker(job, views)).toList();
     }
 
-    private static BlockingJob blocker(Advice.Blocker job) {
+    private static BlockingJob blocker(Advice.Blocker job, Views views) {
         return new BlockingJob(
                 job.jobId(),
                 job.user(),
                 job.gpuMilli() / 1000.0,
-                Json.time(job.expectedReleaseAt()));
+                Json.time(job.expectedReleaseAt()),
+                views.anyJob(job.jobId()).map(JobShape::taskName).orElse(null));
     }
 
     static List<Remedy> remedies(Advice advice) {

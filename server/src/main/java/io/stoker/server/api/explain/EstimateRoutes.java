@@ -196,7 +196,7 @@ public final class EstimateRoutes implements ResourceApi {
                         "Estimate",
                         spec.name(),
                         startsNow,
-                        AdviceShape.blockers(advice),
+                        AdviceShape.blockers(advice, controller.views()),
                         AdviceShape.remedies(advice),
                         AdviceShape.evaluated(advice),
                         advice.reason().map(AdviceShape::reason).orElse(null),

@@ -69,7 +69,7 @@ public final class WhyShape {
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
                 JobShape.deadline(job),
                 advice.map(tried -> !tried.startsNow().isEmpty()).orElse(null),
-                advice.map(AdviceShape::blockers).orElse(null),
+                advice.map(tried -> AdviceShape.blockers(tried, views)).orElse(null),
                 advice.map(AdviceShape::remedies).orElse(null),
                 advice.map(AdviceShape::evaluated).orElse(null),
                 job.attempts().stream()

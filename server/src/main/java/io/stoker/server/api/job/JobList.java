@@ -1,5 +1,6 @@
 package io.stoker.server.api.job;
 
+import io.stoker.api.job.Job;
 import io.stoker.model.JobImage;
 import io.stoker.server.history.Gap;
 import io.stoker.server.history.HistoryReader;
@@ -47,6 +48,10 @@ public final class JobList {
                             "withoutTasks",
                             "boolean",
                             "an array is one item, and its tasks are left out"),
+                    new Route.Parameter(
+                            "waitingTasks",
+                            "string",
+                            "adds the waiting tasks of running arrays that the filters leave out: each, or grouped for one item an array; needs sort=metadata.id"),
                     new Route.Parameter(
                             "resumable",
                             "boolean",
@@ -128,10 +133,11 @@ public final class JobList {
 
     private Reply page(Request.Query query, Source source) {
         Listing listing = Listing.of(query).warning(source.warning());
+        var tasks = UnstartedTasks.of(query, views, source.wanted());
         String sort = query.value("sort").orElse("-metadata.id");
         return switch (sort) {
-            case "-metadata.id" -> byId(listing, source, true);
-            case "metadata.id" -> byId(listing, source, false);
+            case "-metadata.id" -> byId(listing, source, true, tasks);
+            case "metadata.id" -> byId(listing, source, false, tasks);
             default -> sorted(listing, source, sort);
         };
     }
@@ -165,14 +171,18 @@ public final class JobList {
         }
     }
 
-    private Reply byId(Listing listing, Source source, boolean descending) {
+    private Reply byId(Listing listing, Source source, boolean descending, UnstartedTasks tasks) {
         long start = descending ? Long.MAX_VALUE : 0;
         long after = listing.afterId(start);
         int size = listing.limit() + 1;
         JobQuery rest = source.stored().after(after, descending);
         NavigableMap<Long, JobImage> merged =
                 source.merged(
-                        views.jobsAfter(after, descending).filter(source.wanted()).limit(size),
+                        Stream.concat(
+                                views.jobsAfter(after, descending)
+                                        .filter(source.wanted())
+                                        .limit(size),
+                                tasks.after(after, size)),
                         history -> history.jobs(rest, JobColumn.ID, descending, size));
         List<JobImage> found = List.copyOf((descending ? merged.descendingMap() : merged).values());
         List<JobImage> page = found.subList(0, Math.min(found.size(), listing.limit()));
@@ -181,7 +191,10 @@ public final class JobList {
                 after == start && !more
                         ? new Listing.Counts(0, page.size())
                         : listing.counts()
-                                .orElseGet(() -> count(source, after, descending, after == start));
+                                .orElseGet(() ->
+                                        tasks.addTo(
+                                                count(source, after, descending, after == start),
+                                                after));
         // Jobs come and go after they were counted, so only `found` tells whether the list ends.
         long remaining = more ? Math.max(1, counts.after() - page.size()) : 0;
         var passed = new Listing.Counts(counts.before() + page.size(), remaining);
@@ -193,7 +206,7 @@ public final class JobList {
                 "JobList",
                 views.index(),
                 page,
-                shape(listing),
+                shape(listing).andThen(tasks::marked)::apply,
                 new Listing.Rest(next, remaining, passed.total()));
     }
 
@@ -251,11 +264,11 @@ public final class JobList {
                 "JobList",
                 views.index(),
                 ids.stream().map(jobs::get).filter(Objects::nonNull).toList(),
-                shape(listing),
+                shape(listing)::apply,
                 new Listing.Rest(next, remaining, ids.isEmpty() ? total : end + remaining));
     }
 
-    private Function<JobImage, Record> shape(Listing listing) {
+    private Function<JobImage, Job> shape(Listing listing) {
         JobShape shape = new JobShape(views, now);
         boolean whole =
                 listing.projection()

@@ -128,7 +128,7 @@ public final class JobShape {
                 onVirtualGpu(job),
                 job.cause().map(Cause::name).orElse(null),
                 exitCode(job),
-                MemoryKills.after(job.message(), job),
+                MemoryKills.after(message(job), job),
                 job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
                 gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
                 costs.job(job),
@@ -145,6 +145,13 @@ public final class JobShape {
                 Json.time(job.releasedAt()),
                 full ? TrainingProtection.of(job, views.progress(job.id()), now) : null,
                 MeasuredTotals.of(job, views));
+    }
+
+    /// A list has no attempts, so a job that waits for a retry says how the last one ended.
+    private static String message(JobImage job) {
+        return job.message().isEmpty() && job.state() == JobState.PENDING && job.retries() > 0
+                ? newest(job).map(AttemptImage::message).orElse("")
+                : job.message();
     }
 
     private static List<String> flags(JobImage job) {
@@ -315,6 +322,11 @@ public final class JobShape {
             }
         }
         return false;
+    }
+
+    /// {@return such as `12_7`; null unless it is an array's task}
+    public static @Nullable String taskName(JobImage job) {
+        return job.spec().task().map(task -> task.text()).orElse(null);
     }
 
     /// {@return its newest attempt, alive or over}

@@ -5,6 +5,7 @@ import io.stoker.server.port.WorkerLines.Line;
 import io.stoker.server.port.WorkerLines.Question;
 import io.stoker.server.port.WorkerLines.Worker;
 import io.stoker.spec.document.BoundedPattern;
+import io.stoker.spec.document.Redraws;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,7 +99,8 @@ final class RememberedLines {
         for (Line line : memory.lines) {
             if (line.offset() >= question.offset()
                     && line.at() >= question.sinceAt()
-                    && pattern.foundIn(line.text())) {
+                    && (pattern.foundIn(line.text())
+                            || Redraws.newestWith(pattern, line.text()).isPresent())) {
                 found.add(line);
             }
         }
