@@ -10,6 +10,7 @@ import io.stoker.control.replica.ControllerCore;
 import io.stoker.control.replica.Reply;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.edge.ClockSteps;
@@ -67,7 +68,6 @@ final class BrainThread {
     volatile LongFunction<Optional<StateImage>> stateBefore = _ -> Optional.empty();
 
     private final ShellConfig config;
-    private final Fleets fleets;
 
     /// Not a blocking queue, at whose lock the journal and agents would wait behind requests.
     private final Queue<Message> inbox = new ConcurrentLinkedQueue<>();
@@ -92,6 +92,7 @@ final class BrainThread {
     private final ControllerCore core;
     private final PlanningPace pace = new PlanningPace();
     private final ReportBatches reports = new ReportBatches(System.nanoTime());
+    private final OrderSlices orders;
     private long deferredNanos;
     private final @Nullable Recorder recorder;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
@@ -106,7 +107,7 @@ final class BrainThread {
             Fleets fleets,
             @Nullable Recorder recorder) {
         this.config = config;
-        this.fleets = fleets;
+        this.orders = new OrderSlices(fleets::send);
         this.recorder = recorder;
         long suspectMillis = config.brain().suspectAfterMillis();
         this.core =
@@ -291,11 +292,15 @@ final class BrainThread {
             recorder.turn(core.state(), core.leading());
         }
         core.flush();
+        orders.endTurn();
         BrainTimes.sinceIfLong(began, times.publish);
     }
 
     private void take(List<Message> batch) throws InterruptedException {
         long nanos = deferredNanos > 0 ? deferredNanos : 1_000_000 * core.idleMillis();
+        if (orders.hasMore() || views.hasMoreToShow()) {
+            nanos = 0;
+        }
         if (posted.tryAcquire(
                 reports.isEmpty() ? nanos : Math.min(nanos, REPORT_POLL_NANOS),
                 TimeUnit.NANOSECONDS)) {
@@ -348,6 +353,7 @@ final class BrainThread {
     }
 
     private void lead(Message.Lead m) {
+        orders.forget();
         if (m.leads()) {
             core.lead(m.term());
             LOG.info("this controller leads (term {})", m.term());
@@ -491,8 +497,11 @@ final class BrainThread {
                         note(plan);
                     }
                 }
-                case Effect.Send e -> core.afterTurn(() -> fleets.send(e.order()));
+                case Effect.Send e -> core.afterTurn(() -> orders.send(e.order()));
                 case Effect.Publish e -> {
+                    if (e.event() instanceof Event.NodeEvent) {
+                        core.afterTurn(orders::sendAll);
+                    }
                     noteVersion(e);
                     views.publish(e.index(), e.at(), e.event(), core.state());
                     if (recorder != null) {

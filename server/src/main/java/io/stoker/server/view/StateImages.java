@@ -28,10 +28,13 @@ import io.stoker.model.health.DeferredDrain;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserUse;
+import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -56,7 +59,11 @@ final class StateImages {
     volatile int featureLevel = FeatureLevel.FIRST;
     private final Map<String, Map<String, Resource>> resources = new ConcurrentHashMap<>();
 
+    /// The nodes of a larger gang show what it holds over several updates, so many in each.
+    static final int NODES_PER_UPDATE = 512;
+
     // Owned by the brain's thread.
+    private final Queue<Integer> laterNodes = new ArrayDeque<>();
     private final Set<Long> touchedJobs = new LinkedHashSet<>();
     private final Set<Integer> touchedNodes = new LinkedHashSet<>();
     private final Set<String> touchedQueues = new LinkedHashSet<>();
@@ -126,7 +133,9 @@ final class StateImages {
         switch (event) {
             case Event.GangPlaced e -> {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
-                e.workers().forEach(worker -> touchedNodes.add(worker.nodeId()));
+                Collection<Integer> changed =
+                        e.workers().size() > NODES_PER_UPDATE ? laterNodes : touchedNodes;
+                e.workers().forEach(worker -> changed.add(worker.nodeId()));
             }
             case Event.GangGrown e -> {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
@@ -248,7 +257,14 @@ final class StateImages {
         touchedArrays.forEach(id -> state.jobImage(id).ifPresent(this::show));
     }
 
+    boolean hasMoreToShow() {
+        return !laterNodes.isEmpty();
+    }
+
     private void showNodes(ClusterState state) {
+        for (int i = 0; i < NODES_PER_UPDATE && hasMoreToShow(); i++) {
+            touchedNodes.add(laterNodes.remove());
+        }
         for (int id : touchedNodes) {
             ofKind(SuspendedNode.KIND)
                     .compute(Integer.toString(id), (_, _) -> state.suspended().get(id));

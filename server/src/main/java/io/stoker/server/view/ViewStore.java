@@ -215,6 +215,11 @@ public final class ViewStore implements Views {
         }
     }
 
+    /// {@return whether another [#flush] is needed although nothing happens}
+    public boolean hasMoreToShow() {
+        return shown.hasMoreToShow();
+    }
+
     private void announce(Effect.Publish published) {
         Recorded recorded = ring.add(published.index(), published.at(), published.event());
         for (EventListener listener : listeners) {

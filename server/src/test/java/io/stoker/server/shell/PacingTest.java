@@ -3,9 +3,15 @@ package io.stoker.server.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Order;
+import io.stoker.model.Realm;
+import io.stoker.server.http.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +26,46 @@ class PacingTest {
         assertThat(pace.waitNanos(230 * MILLI, true)).isZero();
         pace.ran();
         assertThat(pace.waitNanos(300 * MILLI, true)).isEqualTo(200 * MILLI);
+    }
+
+    @Test
+    void ordersLeaveInSlicesAndInSequence() {
+        List<Order> all =
+                IntStream.range(0, 1_000)
+                        .<Order>mapToObj(node -> new Order.PullImage(node, "image"))
+                        .toList();
+        var sent = new ArrayList<Order>();
+        var orders = new OrderSlices(sent::add);
+
+        all.forEach(orders::send);
+        orders.endTurn();
+        assertThat(sent).hasSize(OrderSlices.ORDERS_PER_TURN);
+        orders.endTurn();
+        assertThat(sent).hasSize(2 * OrderSlices.ORDERS_PER_TURN);
+        orders.sendAll();
+        assertThat(sent).isEqualTo(all);
+
+        all.forEach(orders::send);
+        orders.forget();
+        assertThat(orders.hasMore()).isFalse();
+    }
+
+    @Test
+    void aGangOfSeveralSlicesStartsAndAllItsNodesShowIt() {
+        try (var cluster = new TestCluster()) {
+            int nodes = 1_100;
+            for (int i = 0; i < nodes; i++) {
+                cluster.join("n" + i, Realm.REAL, 1);
+            }
+            JobSpec gang = JobSpec.named("gang").withWorkers(nodes);
+            cluster.ask(at -> new Command.SubmitJob(at, gang, Optional.empty()));
+
+            cluster.untilRunning(1);
+
+            assertThat(cluster.controller().views().nodes())
+                    .hasSize(nodes)
+                    .allMatch(node -> node.heldMilli().equals(List.of(1_000)));
+        }
     }
 
     @Test
