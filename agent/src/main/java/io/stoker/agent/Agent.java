@@ -12,6 +12,8 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
+import io.stoker.agent.files.InputCopies;
+import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.logs.LogKeeper;
@@ -179,11 +181,13 @@ public final class Agent implements AutoCloseable {
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
         journal.ends().keySet().forEach(known::ended);
 
+        var copies = new InputCopies(directories, config.outputs());
         this.oldFiles =
                 new OldFiles(
                         new Retention(directories.workers(), config.logs()),
                         new EndedFolders(directories, config.outputs()),
                         processes.setups(),
+                        copies,
                         running,
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), cgroups, this::tell);
@@ -202,6 +206,7 @@ public final class Agent implements AutoCloseable {
                                 this::serve,
                                 this::stream,
                                 this::received));
+        connectInputs(config, copies);
         this.launches =
                 new Launches(
                         vitals,
@@ -262,6 +267,15 @@ public final class Agent implements AutoCloseable {
         var room = new RoomCheck(directory.path(), running, oldFiles::ask, vitals::deletedEarly);
         Periodic.schedule(pruner, room::look, 1, 1, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
+    }
+
+    private void connectInputs(AgentConfig config, InputCopies copies) {
+        boolean shared = !config.outputs().folder().isEmpty();
+        processes
+                .inputs()
+                .connect(
+                        new NodeInputs.Connection(
+                                config.nodeName(), shared, copies, link.uploads(), oldFiles::ask));
     }
 
     /// Starts an agent. It looks for its leader by itself, for as long as it takes.

@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.files.InputCopies;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.process.WarmSpares;
 import io.stoker.agent.setup.SetupCache;
@@ -11,6 +12,7 @@ import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.JobFolders;
 import java.io.IOException;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ record OldFiles(
         Retention retention,
         EndedFolders folders,
         SetupCache setups,
+        InputCopies inputs,
         Set<WorkerKey> running,
         Consumer<FromAgent> controller) {
     private static final Logger LOG = LoggerFactory.getLogger(OldFiles.class);
@@ -31,7 +34,9 @@ record OldFiles(
     void ask() {
         JobFolders.Builder question = JobFolders.newBuilder();
         try {
-            question.addAllJobIds(folders.jobs());
+            Set<Long> jobs = new TreeSet<>(folders.jobs());
+            jobs.addAll(inputs.jobs());
+            question.addAllJobIds(jobs);
         } catch (IOException | RuntimeException unreadable) {
             // The timer drops a task that throws.
             LOG.warn("the folders of jobs could not be listed: {}", unreadable.toString());
@@ -42,6 +47,7 @@ record OldFiles(
     void prune(EndedJobs ended) {
         long own = System.currentTimeMillis();
         long now = ended.getNowMillis() > 0 ? Math.min(own, ended.getNowMillis()) : own;
+        attempt("inputs", () -> inputs.prune(ended.getJobsList()));
         attempt(
                 "setup",
                 () -> {

@@ -8,12 +8,15 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.Frames;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.protocol.net.TunnelStream;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;
@@ -26,6 +29,7 @@ import io.stoker.protocol.proto.ReportSeen;
 import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.protocol.proto.TunnelBytes;
 import io.stoker.protocol.proto.WorkerExited;
 import io.stoker.protocol.proto.WorkerStarted;
 import java.io.IOException;
@@ -117,6 +121,24 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
     /// Comes back under the same name.
     void comeBack() {
         server = listen();
+    }
+
+    /// Answers as a controller of 0.4.0 does to a question about an input.
+    @Override
+    public StreamObserver<TunnelBytes> upload(StreamObserver<TunnelBytes> out) {
+        var call = (ServerCallStreamObserver<TunnelBytes>) out;
+        call.setOnCancelHandler(() -> {});
+        var stream = new TunnelStream(call, call::onCompleted);
+        Thread.startVirtualThread(() -> {
+            try (Frames frames = Frames.over(stream.duplex())) {
+                frames.read();
+                frames.write(Frames.Type.FAILED, "the job has no worker on this node");
+                frames.drain();
+            } catch (IOException closed) {
+                // The agent asks again.
+            }
+        });
+        return stream;
     }
 
     @Override

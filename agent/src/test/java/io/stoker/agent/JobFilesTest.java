@@ -51,7 +51,9 @@ class JobFilesTest {
 
         run(2, script("cat $STOKER_INPUT_DIR/answer").withInputs(List.of(1L, 99L)));
 
-        assertThat(controller.log(2, 1, 0)).contains("job 99 ran on another node").endsWith("42\n");
+        assertThat(controller.log(2, 1, 0))
+                .contains("the outputs of job 99 are not available")
+                .endsWith("42\n");
     }
 
     @Test

@@ -6,13 +6,17 @@ import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.Command.IdempotencyKey;
 import io.stoker.model.DependencyRules.Kind;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workflow;
 import io.stoker.model.Workflow.Need;
 import io.stoker.model.Workflow.Step;
+import io.stoker.model.Workload;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -73,6 +77,34 @@ class WorkflowLifeTest {
                 step("train", new Need(Kind.AFTEROK, 0, 0, true), ok(1)));
 
         assertThat(t.job(3).spec().inputs()).containsExactly(1L);
+    }
+
+    private int nodeOf(long job) {
+        return t.job(job).attempts().getLast().workers().getFirst().allocation().nodeId();
+    }
+
+    private static JobSpec program(int gpus) {
+        return JobSpec.named("step")
+                .withWorkload(new Workload.Script("true"))
+                .withWorker(new WorkerRequest(GpuRequest.whole(gpus), 0, 0));
+    }
+
+    @Test
+    void aJobPrefersTheNodeOfItsInputWhileThatHasRoom() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        int large = t.joinReal("large", 4, 0);
+        int small = t.joinReal("small", 2, 0);
+        long writer = t.submit(program(4));
+        t.startAll(writer);
+        t.exit(writer, 0, WorkerExit.SUCCESS);
+
+        long unrelated = t.submit(program(1));
+        long reader = t.submit(program(1).withInputs(List.of(writer)));
+        long filler = t.submit(program(3));
+        long late = t.submit(program(1).withInputs(List.of(writer)));
+
+        assertThat(List.of(nodeOf(unrelated), nodeOf(reader), nodeOf(filler), nodeOf(late)))
+                .containsExactly(small, large, large, small);
     }
 
     @Test

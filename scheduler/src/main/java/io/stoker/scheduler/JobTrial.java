@@ -233,8 +233,11 @@ final class JobTrial {
         Placer.Outcome outcome =
                 room == TimeGuard.Room.TOO_LITTLE
                         ? NOWHERE
-                        : cycle.owned.placeByOwnership(
-                                run, excluded, () -> sizes.place(head, gang, target));
+                        : cycle.owned.placeByPreference(
+                                run,
+                                queue.inputNodes(head.job()),
+                                excluded,
+                                () -> sizes.place(head, gang, target));
         guard.leave();
         List<Allocation> workers =
                 outcome.workers().isEmpty() ? takePromised(run, head) : outcome.workers();

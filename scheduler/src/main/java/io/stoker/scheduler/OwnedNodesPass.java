@@ -230,20 +230,15 @@ final class OwnedNodesPass {
         return List.copyOf(found);
     }
 
-    /// Tries a job's own nodes first, then the common ones, and other queues' nodes last. What the
-    /// search takes stays taken.
-    Placer.Outcome placeByOwnership(Run run, Exclusions excluded, Supplier<Placer.Outcome> search) {
-        if (!owners.isEmpty()) {
-            String queue = run.spec().queue();
-            List<Supplier<Exclusions>> preferred = new ArrayList<>();
-            if (!owners.nodesOf(queue).isEmpty()) {
-                preferred.add(() -> ownOnly(run));
-            }
-            if (!owners.foreignTo(queue).isEmpty()) {
-                preferred.add(() -> cycle.rules.exclusionsAnd(run, owners.foreignTo(queue)));
-            }
-            for (Supplier<Exclusions> narrower : preferred) {
-                Placer.Outcome outcome = cycle.view.search(narrower.get(), search);
+    /// Tries a job's own nodes first, then the common ones, and other queues' nodes last. Among
+    /// each of these, it tries the nodes of the job's inputs first. What the search takes stays
+    /// taken.
+    Placer.Outcome placeByPreference(
+            Run run, List<Integer> inputs, Exclusions excluded, Supplier<Placer.Outcome> search) {
+        if (!owners.isEmpty() || !inputs.isEmpty()) {
+            for (BitSet hidden : narrowerSearches(run.spec().queue(), inputs)) {
+                Placer.Outcome outcome =
+                        cycle.view.search(cycle.rules.exclusionsAnd(run, hidden), search);
                 if (!outcome.workers().isEmpty()) {
                     return outcome;
                 }
@@ -252,11 +247,47 @@ final class OwnedNodesPass {
         return cycle.view.search(excluded, search);
     }
 
+    /// {@return for each search in order, the nodes that it leaves out}
+    private List<BitSet> narrowerSearches(String queue, List<Integer> inputs) {
+        List<BitSet> byOwner = new ArrayList<>();
+        if (!owners.isEmpty() && !owners.nodesOf(queue).isEmpty()) {
+            byOwner.add(allBut(owners.nodesOf(queue)));
+        }
+        if (!owners.isEmpty() && !owners.foreignTo(queue).isEmpty()) {
+            byOwner.add(owners.foreignTo(queue));
+        }
+        List<BitSet> searches = new ArrayList<>();
+        for (BitSet hidden : byOwner) {
+            addInputSearches(inputs, hidden, searches);
+            searches.add(hidden);
+        }
+        addInputSearches(inputs, new BitSet(), searches);
+        return searches;
+    }
+
+    /// Adds a search of the first node alone, and one of all.
+    private void addInputSearches(List<Integer> inputs, BitSet hidden, List<BitSet> searches) {
+        var nodes = new BitSet();
+        inputs.stream().filter(node -> !hidden.get(node)).findFirst().ifPresent(nodes::set);
+        if (nodes.isEmpty()) {
+            return;
+        }
+        searches.add(allBut(nodes));
+        inputs.stream().filter(node -> !hidden.get(node)).forEach(nodes::set);
+        if (nodes.cardinality() > 1) {
+            searches.add(allBut(nodes));
+        }
+    }
+
     private Exclusions ownOnly(Run run) {
+        return cycle.rules.exclusionsAnd(run, allBut(owners.nodesOf(run.spec().queue())));
+    }
+
+    private BitSet allBut(BitSet nodes) {
         var others = new BitSet();
         others.set(0, cycle.free.nodeLimit());
-        others.andNot(owners.nodesOf(run.spec().queue()));
-        return cycle.rules.exclusionsAnd(run, others);
+        others.andNot(nodes);
+        return others;
     }
 
     private List<Allocation> place(QueuedJob job) {

@@ -166,7 +166,7 @@ public final class Cleanup {
         }
     }
 
-    private static String size(long bytes) {
+    public static String size(long bytes) {
         int shift = bytes >= 1L << 30 ? 30 : 20;
         return new BigDecimal((double) bytes / (1L << shift), new MathContext(4))
                         .stripTrailingZeros()

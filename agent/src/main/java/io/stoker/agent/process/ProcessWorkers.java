@@ -9,6 +9,7 @@ import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.device.NodeDevices;
+import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.ElasticPool;
@@ -167,6 +168,7 @@ public final class ProcessWorkers implements AutoCloseable {
                                 probes,
                                 attachments,
                                 uploads,
+                                new NodeInputs(directories),
                                 new SetupCache(directories),
                                 bootId));
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
@@ -290,6 +292,10 @@ public final class ProcessWorkers implements AutoCloseable {
 
     public SetupCache setups() {
         return launch.node().setups();
+    }
+
+    public NodeInputs inputs() {
+        return launch.node().inputs();
     }
 
     public NodeUploads uploads() {

@@ -17,11 +17,14 @@ import java.util.SortedMap;
 /// The folders of its job that one container finds on the node. For one thread.
 public final class ContainerFolders {
     private final Optional<ChosenFolders> chosen;
+    private final List<Path> inputs;
     private final List<Mount> first = new ArrayList<>();
     private final List<Mount> last = new ArrayList<>();
 
     /// @param chosen present where jobs run as another user
-    public ContainerFolders(Optional<ChosenFolders> chosen) {
+    /// @param inputs the outputs of the jobs that the worker's job has waited for
+    public ContainerFolders(Optional<ChosenFolders> chosen, List<Path> inputs) {
+        this.inputs = inputs;
         this.chosen = chosen;
     }
 
@@ -55,11 +58,7 @@ public final class ContainerFolders {
         last.add(Mount.shared(directories.outputs(order.jobId(), order.spec())));
         last.add(Mount.shown(directories.tools()));
         SetupCache.entry(directory).map(Mount::shared).ifPresent(last::add);
-        order.spec().inputs().stream()
-                .map(directories::outputs)
-                .filter(Files::exists)
-                .map(Mount::shown)
-                .forEach(last::add);
+        inputs.stream().filter(Files::exists).map(Mount::shown).forEach(last::add);
         Path from = Path.of(variables.getOrDefault("STOKER_RESUME_FROM", ""));
         if (from.isAbsolute() && !from.startsWith(saves) && directory.files().exists(from)) {
             variables.put(

@@ -106,7 +106,7 @@ final class ContainerSteps {
                 return;
             }
             launch.waitsFor(launch.work);
-            var folders = new ContainerFolders(launch.chosen);
+            var folders = new ContainerFolders(launch.chosen, launch.inputs);
             launch.work =
                     folders.add(
                             launch.order,

@@ -1,5 +1,6 @@
 package io.stoker.agent.start;
 
+import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.StartFolder;
 import io.stoker.agent.workdir.Directories;
@@ -10,10 +11,10 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.ResultRules;
-import io.stoker.model.Workload;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -99,7 +100,7 @@ final class JobFolderSteps {
         }
     }
 
-    /// Shows a worker where it leaves its outputs, and where the jobs before it left theirs.
+    /// Shows a worker where it leaves its outputs.
     record Outputs(Directories directories) implements LaunchStep {
         @Override
         public String name() {
@@ -127,35 +128,51 @@ final class JobFolderSteps {
             if (task.isPresent()) {
                 EndedFolders.note(directories, task.get().arrayId(), order.spec());
             }
-            showInputs(launch);
+        }
+    }
+
+    /// Shows a worker the outputs of the jobs before it.
+    record Inputs(NodeInputs inputs) implements LaunchStep {
+        /// Time for the retries of a copy, which show no progress.
+        private static final long PAUSE_MILLIS = 270_000;
+
+        @Override
+        public String name() {
+            return "an input";
         }
 
-        private void showInputs(Launch launch) {
-            List<Path> inputs = launch.job().inputs().stream().map(directories::outputs).toList();
-            if (inputs.isEmpty()) {
+        @Override
+        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
+            if (launch.job().inputs().isEmpty()) {
                 return;
             }
-            launch.variables.put("STOKER_INPUT_DIR", inputs.getFirst().toString());
+            List<Path> folders = new ArrayList<>();
+            for (long id : launch.job().inputs()) {
+                folders.add(find(launch, id));
+            }
+            launch.inputs = folders;
+            launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
             launch.variables.put(
                     "STOKER_INPUT_DIRS",
-                    inputs.stream().map(Path::toString).collect(Collectors.joining(":")));
-            // A script from Slurm depends on other jobs without reading their outputs.
-            boolean reads =
-                    !(launch.job().workload() instanceof Workload.Script script)
-                            || !launch.job().environment().containsKey("SLURM_SUBMIT_DIR")
-                            || script.text().contains("STOKER_INPUT_DIR");
-            for (Path input : inputs) {
-                launch.start.step("an input", input);
-                if (reads && !Files.isDirectory(input)) {
-                    launch.directory.explain(
-                            directories
-                                    .deletions()
-                                    .explain(input)
-                                    .map(why -> "job %s: %s".formatted(input.getFileName(), why))
-                                    .orElse(
-                                            "job %s ran on another node, and its outputs are not seen here; give all nodes the same nodeOutputs on a shared file system"
-                                                    .formatted(input.getFileName())));
-                }
+                    folders.stream().map(Path::toString).collect(Collectors.joining(":")));
+        }
+
+        private Path find(Launch launch, long id) throws IOException, Program.NotRunnable {
+            String detail = "the outputs of job " + id;
+            Runnable wanted =
+                    () -> launch.start.step(name(), detail, PAUSE_MILLIS, inputs::progress);
+            wanted.run();
+            try {
+                return inputs.find(
+                        new NodeInputs.Reader(
+                                launch.order.jobId(),
+                                launch.job(),
+                                launch.user,
+                                wanted,
+                                launch.directory::explain),
+                        id);
+            } catch (InterruptedException closing) {
+                throw new InterruptedIOException("the agent is shutting down");
             }
         }
     }

@@ -43,6 +43,7 @@ final class Launch {
     Optional<Image> image = Optional.empty();
     boolean unpacked;
     Path checkpoints;
+    List<Path> inputs = List.of();
 
     /// Where the program starts.
     Path work;

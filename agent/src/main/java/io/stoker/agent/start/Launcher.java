@@ -65,6 +65,7 @@ public final class Launcher {
                 new ProgramSteps.Environment(node),
                 new NetworkSteps.HostName(node),
                 new JobFolderSteps.Outputs(node.directories()),
+                new JobFolderSteps.Inputs(node.inputs()),
                 new OwnFolderSteps.VariableFiles(),
                 new NetworkSteps.Ports(node.attachments()),
                 new ResourceSteps.Gpus(node.devices()),

@@ -3,6 +3,7 @@ package io.stoker.agent.start;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.device.NodeDevices;
+import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.BatchContainers;
@@ -31,5 +32,6 @@ public record NodeParts(
         ReplicaProbes probes,
         Attachments attachments,
         NodeUploads uploads,
+        NodeInputs inputs,
         SetupCache setups,
         String bootId) {}

@@ -49,7 +49,7 @@ final class TwoNodes implements AutoCloseable {
                         .with(Setting.POLICY_LOST_AFTER, "0", "test"));
     }
 
-    private static TwoNodes start(Path folder, int firstGpus, Settings settings) {
+    static TwoNodes start(Path folder, int firstGpus, Settings settings) {
         Settings common =
                 settings.with(Setting.HTTP, FreePorts.nextAddress(), "test")
                         .with(Setting.RAFT, FreePorts.nextAddress(), "test")

@@ -42,6 +42,12 @@ final class Unneeded {
             }
         }
         views.schedules().forEach(one -> addUsed(one.spec().job(), read));
+        // A task that is an input lies in the folder of its array.
+        for (long id : List.copyOf(read)) {
+            views.job(id)
+                    .flatMap(job -> job.spec().task())
+                    .ifPresent(task -> read.add(task.arrayId()));
+        }
         List<EndedJob> ended = new ArrayList<>();
         for (long id : jobs) {
             Optional<JobImage> job = views.job(id);

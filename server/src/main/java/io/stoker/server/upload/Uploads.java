@@ -43,12 +43,14 @@ public final class Uploads implements AutoCloseable {
     private final UploadStore store;
     private final Thread sweeper;
     private final UploadOwner owner;
+    private final InputRelay inputs;
     private final OtherControllers others;
     private final Semaphore sending = new Semaphore(MAX_SENDING, true);
 
     public Uploads(Path folder, Controller controller, OtherControllers others) {
         this.controller = controller;
         this.others = others;
+        this.inputs = new InputRelay(controller);
         this.owner = new UploadOwner(folder);
         this.store = new UploadStore(folder, UploadStore.Limits.DEFAULT, this::needed);
         this.sweeper = Thread.startVirtualThread(this::sweep);
@@ -149,16 +151,19 @@ public final class Uploads implements AutoCloseable {
     }
 
     /// Answers a node's `START` with a job's number: by `READY` and the chunks, or by `END` with
-    /// the addresses of all controllers when the upload is not here.
+    /// the addresses of all controllers when the upload is not here. With further words, the node
+    /// asks for an input of that job.
     ///
     /// @param node its name by its certificate; empty without TLS
     public void serve(Duplex connection, Optional<String> node, List<String> controllers) {
         try (Frames frames = Frames.over(connection)) {
             try {
-                Optional<UploadStore.Key> key =
-                        NeededUploads.key(
-                                job(ChunkSender.expect(frames, Frames.Type.START).text(), node));
-                if (key.isPresent() && store.touch(key.get())) {
+                List<String> words = ChunkSender.expect(frames, Frames.Type.START).words();
+                JobSpec job = job(words.getFirst(), node);
+                Optional<UploadStore.Key> key = NeededUploads.key(job);
+                if (words.size() > 2) {
+                    inputs.serve(frames, job, words.get(1), node.orElse(words.get(2)));
+                } else if (key.isPresent() && store.touch(key.get())) {
                     frames.write(Frames.Type.READY);
                     send(key.get(), frames);
                 } else {

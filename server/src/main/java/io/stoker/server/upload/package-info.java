@@ -1,4 +1,4 @@
-/// The uploads that a controller keeps for its jobs.
+/// The uploads that a controller keeps for its jobs, and the inputs that it passes between nodes.
 @NullMarked
 package io.stoker.server.upload;
 

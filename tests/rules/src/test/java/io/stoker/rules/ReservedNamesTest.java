@@ -49,7 +49,7 @@ class ReservedNamesTest {
 
     /// Stoker gives these to programs, and reads them from no job.
     private static final String OUTPUTS =
-            "STOKER_(EVENT|SUBJECT|TO|JOB_ID|RANK|ROLE_RANK|NODES|HOSTLIST|POOL|POOL_ACTION|NETWORK_DEFAULTS)";
+            "STOKER_(EVENT|SUBJECT|TO|JOB_ID|RANK|ROLE_RANK|NODES|HOSTLIST|POOL|POOL_ACTION|NETWORK_DEFAULTS|INPUT_DIR)";
 
     private final Path root = Tidy.repository();
 
