@@ -2,7 +2,7 @@
 // so a new screen is a file screens/NAME.js and one entry here.
 import { html } from 'lit';
 import { simulates, smallFleet } from './core/fleet.js';
-import { isOrdinary, myName, seesAll } from './core/roles.js';
+import { myName, seesAll } from './core/roles.js';
 
 /**
  * @typedef {object} Screen
@@ -30,7 +30,6 @@ export const SCREENS = [
     key: 'm',
     help: 'my work',
     daily: true,
-    offered: isOrdinary,
     view: () => html`<home-screen></home-screen>`,
     topics: () => [],
     cli: () => jobsCommand({ state: 'active', user: myName() }),
@@ -112,7 +111,8 @@ export const SCREENS = [
     name: 'gpus',
     title: 'GPUs',
     key: 'h',
-    help: 'GPU heatmap',
+    help: 'GPUs',
+    daily: true,
     view: () => html`<gpus-screen></gpus-screen>`,
     topics: () => ['heatmap'],
     cli: () => 'stoker gpus',

@@ -85,8 +85,8 @@ export const undrain = (node) => attempt(`${node.metadata.name} takes work again
 export const queueVerb = (name, verb) => attempt(`Queue ${name} ${verb === 'pause' ? 'paused' : 'resumed'}`, () =>
   post(`/api/v1/queues/${encodeURIComponent(name)}/${verb}`));
 
-export const addQueue = (name) => attempt(`Queue ${name} exists; jobs select it with “queue: ${name}”`, () =>
-  put(`/api/v1/queues/${encodeURIComponent(name)}`, { paused: false }));
+export const addQueue = (name, owns) => attempt(`Queue ${name} exists; jobs select it with “queue: ${name}”`, () =>
+  put(`/api/v1/queues/${encodeURIComponent(name)}`, { paused: false, owns }));
 
 export const injectFault = (fault) => attempt(
   `Fault sent to ${fault.node}; it shows when the node reports it`, () => post('/api/v1/faults', fault));

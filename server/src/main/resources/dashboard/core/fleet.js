@@ -12,21 +12,22 @@ export const smallFleet = () => live.cluster !== undefined && live.cluster.nodes
 
 export const simulates = () => live.cluster?.nodes.simulated > 0;
 
-export const byId = (a, b) => a.metadata.id - b.metadata.id;
+const names = new Intl.Collator('en', { numeric: true });
+export const byName = (a, b) => names.compare(a.metadata.name, b.metadata.name);
 
 export class Fleet {
   // `filter` gives the text to look for, when a large fleet is asked.
   constructor(host, filter = () => '') {
     new Watch(host, live, 'nodes', 'cluster');
     this.found = new Fresh(host, (signal) => (live.cluster && !smallFleet()
-      ? get(`/api/v1/nodes${query({ limit: MOST_LISTED, q: filter() })}`, signal) : Promise.resolve(undefined)), 1_500);
+      ? get(`/api/v1/nodes${query({ limit: MOST_LISTED, q: filter(), sort: 'name' })}`, signal) : Promise.resolve(undefined)), 1_500);
   }
 
   // Undefined until the first answer.
   nodes() {
     if (!live.cluster) return undefined;
     if (!smallFleet()) return this.found.value?.items;
-    return live.nodes.size || !live.cluster.nodes.total ? [...live.nodes.values()].sort(byId) : undefined;
+    return live.nodes.size || !live.cluster.nodes.total ? [...live.nodes.values()].sort(byName) : undefined;
   }
 
   refresh() {

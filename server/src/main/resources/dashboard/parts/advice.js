@@ -18,7 +18,7 @@ const expectedStart = ({ p10, p50, p90, basis, ageSeconds }) => html`<h3>Expecte
   <p data-estimate><b>${fromNow(p50)}</b>${
     p50
       ? html`, at ${moment(Math.max(now(), Date.parse(p50)))}
-    <span class="muted">(P10 ${fromNow(p10)}, P90 ${fromNow(p90)})</span>`
+    <span class="muted">(early: ${fromNow(p10)}; late: ${fromNow(p90)})</span>`
       : nothing
   }</p>
   <details class="faint"><summary>Forecast made ${duration(ageSeconds)} ago</summary>${basis}</details>`;
@@ -40,8 +40,16 @@ const remedyTable = (
   <thead><tr><th>Change</th><th>Starts</th><th>Who can</th></tr></thead>
   <tbody>${remedies.map((one) => html`<tr><td>${one.change}</td><td>${one.startsIn}</td><td>${one.who}</td></tr>`)}</tbody></table></div>`;
 
-/** @param {Advice} given a `Why` or an `Estimate` of the API */
-export const advice = ({ estimate, blockers, whatWouldHelp }) => html`<div class="advice">
+/**
+ * @param {Advice} given a `Why` or an `Estimate` of the API
+ * @param {boolean} submitted whether the job exists
+ */
+export const advice = ({ estimate, blockers, whatWouldHelp }, submitted = false) => html`<div class="advice">
   ${estimate ? expectedStart(estimate) : nothing}
   ${blockers?.length ? blockerTable(blockers) : nothing}
-  ${whatWouldHelp?.length ? remedyTable(whatWouldHelp) : nothing}</div>`;
+  ${whatWouldHelp?.length ? remedyTable(whatWouldHelp) : nothing}
+  ${
+    submitted && whatWouldHelp?.some((one) => one.who === 'submitter')
+      ? html`<p class="muted">Its user can change the time limit, priority and queue on this page. For other changes, such as fewer GPUs, cancel the job and submit it again.</p>`
+      : nothing
+  }</div>`;

@@ -141,7 +141,7 @@ class GpuHeatmap extends Part {
     const mark = live.cells[position * 2] & 15;
     if (this.only && GPU_STATES[mark]?.key !== this.only) return colours.quiet;
     if (this.mode === 'state' || mark > 1) return colours.states[mark];
-    if (mark === 0 && this.mode === 'load') return colours.none;
+    if (this.mode === 'load' && (mark === 0 || !this.isMeasured(position))) return colours.none;
     if (this.mode === 'temperature') {
       const celsius = this.known?.get(position)?.celsius;
       return celsius === undefined ? colours.none : sequential((celsius - 30) / 60);
@@ -176,9 +176,11 @@ class GpuHeatmap extends Part {
     if (state.key === 'allocated') {
       if (!wide) return;
       const known = this.known?.get(position);
+      if (!this.isMeasured(position)) pen.fillStyle = getComputedStyle(this).color;
       pen.textAlign = 'left';
       pen.font = `600 12px ${font}`;
-      pen.fillText(this.mode === 'temperature' && known?.celsius !== undefined ? `${Math.round(known.celsius)} °C` : `${Math.round(level * 100)}%`, x + 9, middle - 8);
+      const celsius = known?.celsius == null ? '' : `${Math.round(known.celsius)} °C`;
+      pen.fillText((this.mode === 'temperature' ? celsius : this.loadOf(position)) || 'no sensor', x + 9, middle - 8);
       pen.font = `10.5px ${font}`;
       pen.fillText(fitted(known?.jobs ?? '', g.width - 16), x + 9, middle + 8);
     } else if (state.key !== 'idle') {
@@ -187,6 +189,15 @@ class GpuHeatmap extends Part {
       pen.font = `12px ${font}`;
       pen.fillText(wide ? `${state.glyph} ${state.word}` : state.glyph, x + g.width / 2, middle);
     }
+  }
+
+  // Without a sensor, a cell's level is the share that is held, and no load.
+  isMeasured(position) {
+    return this.known?.get(position)?.measured ?? (live.cells[position * 2] & 128) === 0;
+  }
+
+  loadOf(position) {
+    return this.isMeasured(position) ? `${Math.round(cellAt(position).level * 100)}%` : '';
   }
 
   brightness(position, level) {
@@ -253,7 +264,7 @@ class GpuHeatmap extends Part {
     const row = this.shape.rows.find((r) => position >= r.first && position < r.first + r.gpus);
     const cell = cellAt(position);
     const { celsius, jobs } = this.known?.get(position) ?? {};
-    return [`${row.name} GPU ${position - row.first}`, cell.state.word, cell.state.key === 'allocated' ? `${Math.round(cell.level * 100)}%` : '',
+    return [`${row.name} GPU ${position - row.first}`, cell.state.word, cell.state.key === 'allocated' ? this.loadOf(position) : '',
       jobs ?? '', celsius === undefined ? '' : `${Math.round(celsius)} °C`, kindOf(cell) || 'real'].filter(Boolean).join(' · ');
   }
 

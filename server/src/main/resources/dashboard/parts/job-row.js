@@ -4,6 +4,8 @@ import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
 import { count, duration } from '../core/format.js';
 import { icon } from './icons.js';
+import { requestText } from './job-words.js';
+import { lastError } from './last-error.js';
 import { dateMark, jobMark, realmMark, whyMark } from './marks.js';
 import { mayChange, mayRelease } from '../core/roles.js';
 
@@ -29,13 +31,13 @@ export function jobRow(job, { picked, at, pick, act }) {
       status.state, status.display)}${status.attempt > 1 ? html` <span class="faint">×${status.attempt}</span>` : ''}</td>
     <td class="num" title=${`queued ${status.queuedAt}`}>${duration(status.waitSeconds)}</td>
     <td class="num">${duration(status.startedAt && status.attempt ? status.runSeconds : null)}</td>
-    <td class="mono">${status.request}</td>
+    <td title=${requestText(status.request)}>${requestText(status.request)}</td>
     <td class="num muted">${spec.priority}</td>
     <td class="clip" title=${status.nodes.join(' ')}>${realmMark(spec.realm)} ${where(status)}</td>
     <td class="muted">${dateMark(status.submittedAt)}</td>
     <td class="row-actions">${actions(job, act)}</td></tr>
     ${reason || status.tasks ? html`<tr class="reason"><td colspan="2"></td><td class="muted" colspan=${COLUMNS.length - 1}>${
-      status.tasks ? html`<div>${taskCounts(job)}</div>` : ''}${whyMark(status.reason)} ${reason}</td></tr>` : ''}`;
+      status.tasks ? html`<div>${taskCounts(job)}</div>` : ''}${whyMark(status.reason)} ${reason}${lastError(job)}</td></tr>` : ''}`;
 }
 
 // An array's tasks by state, as a link to the list of them.

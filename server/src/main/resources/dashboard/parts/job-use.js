@@ -28,14 +28,13 @@ class JobUse extends JobPanel {
         ? chart(name, `${label} in GiB`, colour, 1024)
         : chart(name, `${label} in MiB`, colour);
     const hasGpu = samples.some((one) => Number.isFinite(one.gpuUtilizationRatio));
-    return html`<section class="panel"><header><h2>${hasGpu ? 'GPU, CPU' : 'CPU'} and memory</h2><span class="grow"></span><span>all workers</span></header>
-      <div class="body">${problemMark(this.use.problem)}${
-        samples.length > 1
-          ? html`<div class="curves">
+    return html`<div class="body">${problemMark(this.use.problem)}${
+      samples.length > 1
+        ? html`<div class="curves">
           ${hasGpu ? [chart('gpuUtilizationRatio', 'Mean GPU utilization', 'curve-b'), memory('gpuMemoryMib', 'Peak memory per GPU', 'curve-c')] : nothing}
           ${chart('cores', 'CPU cores', 'curve-a')}${memory('memoryMib', 'Memory', 'curve-d')}</div>`
-          : html`<p class="muted">No samples. They begin after a few seconds of running.</p>`
-      }</div></section>`;
+        : html`<p class="muted">No samples. They begin after a few seconds of running.</p>`
+    }</div>`;
   }
 }
 customElements.define('job-use', JobUse);

@@ -18,9 +18,10 @@ function charts() {
 // A live curve over the chosen time range. `series` is [{name, label, colour, fill, dashed}], `ratio` makes
 // the axis 0 to 100 %. With `source`, which gives the points of a name, it shows those instead of the
 // cluster's, and with `whole` all of them, whatever their time and range; `stamp` changes when they do.
-// With `axis`, x is a number of that name, such as `step`, and not a time.
+// With `axis`, x is a number of that name, such as `step`, and not a time. `log` makes y logarithmic.
+// A `quiet` series is thin, and not in the legend.
 class LineChart extends Part {
-  static properties = { series: { attribute: false }, label: {}, ratio: { type: Boolean }, unit: {}, axis: {},
+  static properties = { series: { attribute: false }, label: {}, ratio: { type: Boolean }, unit: {}, axis: {}, log: { type: Boolean },
     source: { attribute: false }, whole: { type: Boolean }, stamp: { attribute: false } };
 
   constructor() {
@@ -47,7 +48,7 @@ class LineChart extends Part {
 
   render() {
     return html`<div class="chart"><canvas role="img" aria-label=${this.label}></canvas></div>
-      <div class="legend">${this.series.map((s) => html`
+      <div class="legend">${this.series.filter((s) => !s.quiet).map((s) => html`
         <span data-curve=${s.colour}><i></i>${s.label}<b data-value=${s.name}></b></span>`)}</div>`;
   }
 
@@ -56,7 +57,7 @@ class LineChart extends Part {
   }
 
   updated(changed) {
-    if (changed.get('label') !== undefined) this.rebuild();
+    if (changed.get('label') !== undefined || (changed.has('log') && this.chart)) this.rebuild();
     else if (changed.has('stamp')) this.move();
   }
 
@@ -71,7 +72,7 @@ class LineChart extends Part {
       data: {
         datasets: this.series.map((s) => ({
           label: s.label, data: [], borderColor: colour(s.colour), backgroundColor: `${colour(s.colour)}22`,
-          borderWidth: 1.6, borderDash: s.dashed ? [4, 3] : [], fill: s.fill ? 'origin' : false,
+          borderWidth: s.quiet ? 0.7 : 1.6, borderDash: s.dashed ? [4, 3] : [], fill: s.fill ? 'origin' : false,
           stepped: s.stepped ?? false, tension: 0,
           // A single value makes no line.
           pointRadius: this.whole ? ({ dataset }) => (dataset?.data.length === 1 ? 3 : 0) : 0,
@@ -92,7 +93,7 @@ class LineChart extends Part {
     const font = { family: getComputedStyle(document.body).fontFamily, size: 11 };
     return {
       animation: false, parsing: false, normalized: true, responsive: true, maintainAspectRatio: false,
-      interaction: { mode: this.axis ? 'nearest' : 'index', intersect: false, axis: 'x' },
+      interaction: { mode: this.axis ? 'nearest' : 'index', intersect: false, axis: this.series.some((s) => s.quiet) ? 'xy' : 'x' },
       plugins: {
         legend: { display: false },
         tooltip: {
@@ -102,10 +103,11 @@ class LineChart extends Part {
         },
       },
       scales: {
-        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, precision: 0, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: place } },
+        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, precision: 0, includeBounds: !this.axis, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: place } },
         y: {
+          type: this.log ? 'logarithmic' : 'linear',
           min: this.whole && !this.series[0].fill ? undefined : 0, max: this.ratio ? 1 : undefined, suggestedMax: this.ratio ? 1 : this.whole ? undefined : 4, border: { display: false },
-          grid: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 5, precision: this.ratio || this.whole ? undefined : 0, callback: format },
+          grid: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: this.log ? 6 : 5, precision: this.ratio || this.whole ? undefined : 0, callback: format },
         },
       },
     };
@@ -120,11 +122,12 @@ class LineChart extends Part {
     let first = end;
     this.series.forEach((s, i) => {
       const data = (this.source ?? points)(s.name);
-      this.chart.data.datasets[i].data = data;
+      if (this.chart.data.datasets[i]) this.chart.data.datasets[i].data = data;
       if (data.length) first = Math.min(first, data[0].x);
+      if (s.quiet) return;
       const last = data.at(-1)?.y;
       const text = last === undefined ? '–' : this.ratio ? `${Math.round(last * 100)}%` : this.short(last);
-      this.querySelector(`[data-value="${s.name}"]`).textContent = text;
+      this.querySelector(`[data-value="${CSS.escape(s.name)}"]`).textContent = text;
     });
     if (this.whole) {
       const last = Math.max(first + (this.axis ? 1 : 1_000), ...this.chart.data.datasets.map((set) => set.data.at(-1)?.x ?? 0));

@@ -108,7 +108,7 @@ class LogView extends Part {
     this.note = page.missing.map((one) => `rank ${one.rank}: ${one.message}`).join('; ');
     this.matches += page.items.length;
     this.cut ||= page.items.length >= (place.tail || Infinity);
-    this.take(this.text + page.items.map((line) => `${this.single() ? '' : `[${line.rank}] `}${line.text}\n`).join(''));
+    this.take(this.text + page.items.map((line) => `${this.single() ? '' : `[${line.rank}] `}${line.text}${line.open && this.single() ? '' : '\n'}`).join(''));
     this.requestUpdate();
     if (this.search && this.more && this.isConnected) await this.readAll(generation);
   }
@@ -154,7 +154,9 @@ class LogView extends Part {
 }
 customElements.define('log-view', LogView);
 
-// Terminal colours and other control sequences have no meaning here.
+// Terminal colours and other control sequences have no meaning here. A progress bar shows its last state;
+// a final carriage return stays, so that the next piece overwrites that line.
 function clean(text) {
-  return text.replace(/\u001b\[[0-9;?]*[ -/]*[@-~]/g, '').replace(/[\u0000-\u0008\u000b-\u001f\u007f]/g, '');
+  return text.replace(/\u001b\[[0-9;?]*[ -/]*[@-~]/g, '').replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/g, '')
+    .split('\n').map((line) => line.split('\r').findLast(Boolean) ?? '').join('\n') + (text.endsWith('\r') ? '\r' : '');
 }

@@ -20,6 +20,10 @@ export function realmMark(realm, virtual = false) {
   return simulates() ? html`<span class="badge real" title="real machines, real processes">real</span>` : nothing;
 }
 
+/** @param {string} [owner] the queue that owns a node */
+export const ownerMark = (owner) => (owner
+  ? html`<span class="badge owner" title="Jobs of other queues are stopped here when the owner needs the node">owned by ${owner}</span>` : nothing);
+
 export const whyMark = (reason) => reason
   ? html`<span class="badge why" title=${reason.message ?? ''}>${reason.code}</span>`
   : nothing;

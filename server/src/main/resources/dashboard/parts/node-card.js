@@ -2,7 +2,7 @@ import { Part, html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { cellAt } from '../core/cells.js';
 import { trim, watts, between } from '../core/format.js';
-import { nodeMark, realmMark } from './marks.js';
+import { nodeMark, ownerMark, realmMark } from './marks.js';
 
 const SHOWN_JOBS = 3;
 
@@ -20,7 +20,7 @@ class NodeCard extends Part {
       </header>
       ${this.meters()}
       <footer>${this.foot(status)}<span class="grow"></span>
-        ${realmMark(spec.realm, status.gpus.virtual)}</footer>
+        ${ownerMark(spec.owner)}${realmMark(spec.realm, status.gpus.virtual)}</footer>
     </article>`;
   }
 
@@ -33,7 +33,7 @@ class NodeCard extends Part {
     if (!this.row) return html`<div class="meters"></div>`;
     return html`<div class="meters">${Array.from({ length: this.row.gpus }, (_, i) => {
       const cell = cellAt(this.row.first + i);
-      const title = `GPU ${i}: ${cell.state.word}${cell.state.key === 'allocated' ? `, ${Math.round(cell.level * 100)}%` : ''}${cell.virtual ? ', virtual' : ''}`;
+      const title = `GPU ${i}: ${cell.state.word}${cell.state.key === 'allocated' && !cell.virtual ? `, ${Math.round(cell.level * 100)}%` : ''}${cell.virtual ? ', virtual' : ''}`;
       return html`<i data-tone=${cell.state.tone} data-state=${cell.state.key} title=${title}
         .style=${`--level:${cell.state.key === 'allocated' ? Math.max(8, cell.level * 100) : 100}%`}><b>${cell.state.key === 'faulted' ? '✖' : ''}</b></i>`;
     })}</div>`;

@@ -3,12 +3,12 @@ import { priorityName } from '../core/admission.js';
 import { count, dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
 import { link } from '../core/router.js';
 import { bar, dateMark } from './marks.js';
-import { detail } from './table.js';
+import { detail, filledColumns } from './table.js';
 
 /**
  * @typedef {object} Queue
  * @property {{name: string}} metadata
- * @property {Record<string, number>} spec
+ * @property {Record<string, number> & {owns: string}} spec
  * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string, inherited: {setting: string, value: string, from: string}[]}} status
  * @typedef {import('./table.js').Column<Queue>} Column
  */
@@ -68,9 +68,10 @@ function budgets({ spec, status }) {
 
 /**
  * @param {Queue[]} queues
+ * @param {Queue[]} shown the rows
  * @returns {Column[]}
  */
-export function useColumns(queues) {
+export function useColumns(queues, shown = queues) {
   const held = subtreeSum(queues, (one) => one.status.heldGpuMilli);
   const quota = subtreeSum(queues, (one) => one.spec.quotaGpuMilli);
   const scale = Math.max(1, ...queues.map(held), ...queues.map(quota));
@@ -82,7 +83,8 @@ export function useColumns(queues) {
   /** @type {(tone: string, milli: number) => unknown} */
   const amount = (tone, milli) =>
     milli ? html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${gpusOfMilli(milli)}</span>` : '0';
-  return [
+  /** @type {Column[]} */
+  const columns = [
     [
       'Queue',
       ({
@@ -101,7 +103,8 @@ export function useColumns(queues) {
         )}${part('idle', 'of quota unused', quota(one) - held(one))}</div>`,
       'share',
     ],
-    ['Quota', (one) => amount('idle', quota(one)), 'num'],
+    ['Quota', (one) => (quota(one) ? amount('idle', quota(one)) : 'none'), 'num'],
+    ['Owns', ({ spec }) => (spec.owns === 'none' ? '–' : spec.owns), 'mono'],
     ['In use', (one) => amount('running', held(one)), 'num'],
     [
       'Borrowed',
@@ -127,6 +130,7 @@ export function useColumns(queues) {
       'num',
     ],
   ];
+  return filledColumns(columns, shown);
 }
 
 /** @type {Column[]} */
@@ -191,5 +195,5 @@ export const RULE_COLUMNS = [
         spec.protected ? 'protected' : inherited(status, 'protected', () => 'protected'),
       ),
   ],
-  ['Weight', ({ spec }) => spec.weight, 'num'],
+  ['Weight', ({ spec }) => (spec.weight === 1 ? '–' : spec.weight), 'num'],
 ];

@@ -3,19 +3,41 @@ import { count } from '../core/format.js';
 import { problemMark } from './marks.js';
 
 /**
- * A heading, the content of a cell, and its class.
+ * A heading, the content of a cell, its class, and how a click on the heading sorts.
  * @template T
- * @typedef {[string, (row: T) => unknown, string?]} Column
+ * @typedef {[string, (row: T) => unknown, string?, {sort: () => void, order?: string}?]} Column
  */
 
+/** @template T @param {Column<T>} column */
+const heading = ([label, , style, sorting]) =>
+  html`<th class=${style === 'num' ? style : nothing} aria-sort=${sorting?.order ?? nothing}>${
+    sorting
+      ? html`<button @click=${sorting.sort}>${label}${sorting.order ? (sorting.order === 'ascending' ? ' ↑' : ' ↓') : ''}</button>`
+      : label
+  }</th>`;
+
 /**
- * A table whose rows become cards on a phone.
+ * Drops the columns in which no row has more than a word for "not set".
  * @template T
  * @param {Column<T>[]} columns
  * @param {T[]} rows
  */
-export const table = (columns, rows) => html`<div class="table-wrap" tabindex="0"><table class="list">
-  <thead><tr>${columns.map(([label, , style]) => html`<th class=${style === 'num' ? style : nothing}>${label}</th>`)}</tr></thead>
+export const filledColumns = (columns, rows) =>
+  columns.filter(([, cell]) =>
+    rows.some((row) => !['', '–', 'any', 'all'].includes(/** @type {string} */ (cell(row)))),
+  );
+
+/**
+ * A table whose rows become cards on a phone, unless its headings sort it.
+ * @template T
+ * @param {Column<T>[]} columns
+ * @param {T[]} rows
+ */
+export const table = (
+  columns,
+  rows,
+) => html`<div class="table-wrap" tabindex="0"><table class=${columns[0][3] ? 'sortable' : 'list'}>
+  <thead><tr>${columns.map(heading)}</tr></thead>
   <tbody>${rows.map(
     (row) =>
       html`<tr>${columns.map(

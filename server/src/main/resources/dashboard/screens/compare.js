@@ -1,4 +1,5 @@
 import { get } from '../core/api.js';
+import { curve, hasSteps } from '../core/curves.js';
 import { Fresh, Part, Watch, html } from '../core/part.js';
 import { link, router } from '../core/router.js';
 import { empty, jobMark, problemMark } from '../parts/marks.js';
@@ -6,7 +7,7 @@ import { table } from '../parts/table.js';
 import '../parts/line-chart.js';
 
 /**
- * @typedef {{at: string, step: ?number, value: ?number}} Point
+ * @typedef {import('../core/curves.js').Point} Point
  * @typedef {{id: string, name: string, state: string, curves: Map<string, Point[]>}} Run
  */
 
@@ -76,17 +77,9 @@ class CompareScreen extends Part {
   /** @param {string} name @param {Run[]} runs */
   chart(name, runs) {
     const curves = new Map(runs.map((run) => [run.id, run.curves.get(name) ?? []]));
-    const byStep = [...curves.values()].flat().every((point) => point.step !== null);
+    const byStep = hasSteps([...curves.values()].flat());
     /** @param {string} id */
-    const source = (id) => {
-      const points = curves.get(id) ?? [];
-      const all = points.map(({ at, step, value }) => ({
-        x: byStep ? (step ?? 0) : (Date.parse(at) - Date.parse(points[0].at)) / 1000,
-        y: value ?? NaN,
-      }));
-      // After a restart from a checkpoint, the repeated steps count.
-      return all.filter((point, i) => all.slice(i + 1).every((later) => later.x > point.x));
-    };
+    const source = (id) => curve(curves.get(id) ?? [], byStep);
     const series = runs.map((run, i) => ({
       name: run.id,
       label: `${run.id} ${run.name}`,

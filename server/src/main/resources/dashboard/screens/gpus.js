@@ -6,11 +6,13 @@ import { cellCount, cellRows, stateCounts } from '../core/cells.js';
 import { GPU_STATES } from '../core/states.js';
 import { count } from '../core/format.js';
 import { sequentialCss } from '../core/colour.js';
-import { empty } from '../parts/marks.js';
+import { empty, problemMark } from '../parts/marks.js';
 import { gpuTable } from '../parts/gpu-table.js';
+import { gpuGrid } from '../parts/gpu-grid.js';
+import '../parts/free-gpus.js';
 import '../parts/gpu-heatmap.js';
 
-const MODES = [['state', 'State'], ['load', 'Load'], ['temperature', 'Temperature']];
+const MODES = [['state', 'Use'], ['load', 'Load'], ['temperature', 'Temperature']];
 const TABLE_ROWS = 200;
 const MOST_PAGES = 5;
 const DETAILED_CELLS = 256;
@@ -19,14 +21,17 @@ const DETAILED_CELLS = 256;
 class GpusScreen extends Part {
   constructor() {
     super();
-    new Watch(this, live, 'cluster', 'layout');
+    new Watch(this, live, 'cluster', 'layout', 'heatmap');
     new Watch(this, router, 'route');
     this.table = new Fresh(this, (signal) => (router.route.filters.view === 'table'
-      ? get(`/api/v1/gpus${query({ limit: TABLE_ROWS, state: router.route.filters.state })}`, signal) : Promise.resolve(undefined)), 1_500);
+      ? get(`/api/v1/gpus${query({ limit: TABLE_ROWS, state: router.route.filters.state, sort: 'name' })}`, signal) : Promise.resolve(undefined)), 1_500);
+    this.grid = new Fresh(this, (signal) => (this.wantsGrid()
+      ? get(`/api/v1/gpus${query({ limit: DETAILED_CELLS, sort: 'name' })}`, signal) : Promise.resolve(undefined)), 1_500);
     this.known = new Fresh(this, (signal) => (this.wantsDetail() ? this.readDetail(signal) : Promise.resolve(undefined)), 1_500);
     this.routed = () => {
       this.table.refresh();
       this.known.refresh();
+      this.grid.refresh();
     };
   }
 
@@ -40,10 +45,20 @@ class GpusScreen extends Part {
     router.removeEventListener('route', this.routed);
   }
 
+  wantsGrid() {
+    const { mode = 'state', view } = router.route.filters;
+    return view !== 'table' && mode === 'state' && cellCount() > 0 && cellCount() <= DETAILED_CELLS;
+  }
+
+  // The fleet's size comes with the stream, after the first requests.
+  willUpdate() {
+    if (this.wantsGrid() && !this.grid.value && !this.grid.busy && !this.grid.problem) this.grid.refresh();
+  }
+
   // The stream brings states and load; jobs and temperatures are read where they are shown.
   wantsDetail() {
     const { mode, view } = router.route.filters;
-    return view !== 'table' && (mode === 'temperature' || cellCount() <= DETAILED_CELLS);
+    return view !== 'table' && (mode === 'temperature' || (mode === 'load' && cellCount() > 0 && cellCount() <= DETAILED_CELLS));
   }
 
   // Jobs and temperatures by place in the heatmap; of the first few thousand GPUs.
@@ -52,9 +67,11 @@ class GpusScreen extends Part {
     const found = new Map();
     let token = '';
     for (let page = 0; page < MOST_PAGES; page++) {
-      const list = await get(`/api/v1/gpus${query({ limit: 1000, fields: 'nodeId,index,telemetry,jobs', continue: token })}`, signal);
+      const list = await get(`/api/v1/gpus${query({ limit: 1000, fields: 'nodeId,index,telemetry,jobs', sort: 'name', continue: token })}`, signal);
       for (const gpu of list.items) {
-        found.set(first.get(gpu.nodeId) + gpu.index, { celsius: gpu.telemetry?.temperatureCelsius, jobs: gpu.jobs.map((j) => j.name).join(', ') });
+        found.set(first.get(gpu.nodeId) + gpu.index, {
+          celsius: gpu.telemetry?.temperatureCelsius, measured: gpu.telemetry?.utilizationRatio != null, jobs: gpu.jobs.map((j) => `${j.user}: ${j.name}`).join(', '),
+        });
       }
       token = list.metadata.continue;
       if (!token) break;
@@ -70,11 +87,11 @@ class GpusScreen extends Part {
         <div class="segments" role="group" aria-label="Colour by">${MODES.map(([key, label]) => html`<button
           aria-pressed=${mode === key ? 'true' : 'false'} ?disabled=${asTable} @click=${() => refine({ mode: key })}>${label}</button>`)}</div>
         <span class="grow"></span>
-        <div class="segments" role="group" aria-label="View"><button aria-pressed=${asTable ? 'false' : 'true'} @click=${() => refine({ view: '' })}>Heatmap</button>
+        <div class="segments" role="group" aria-label="View"><button aria-pressed=${asTable ? 'false' : 'true'} @click=${() => refine({ view: '' })}>Map</button>
           <button aria-pressed=${asTable ? 'true' : 'false'} @click=${() => refine({ view: 'table' })}>Table</button></div></div>
       <div class="stack">
-        <section class="panel"><div class="body">${this.legend(filters, mode)}</div></section>
-        <section class="panel"><div class=${asTable ? '' : 'body'}>${asTable ? this.rows() : this.map(filters, mode)}</div></section>
+        <free-gpus></free-gpus>
+        <section class="panel"><div class="body">${this.legend(filters, mode)}${asTable ? '' : this.map(filters, mode)}</div>${asTable ? this.rows() : ''}</section>
       </div>`;
   }
 
@@ -82,6 +99,7 @@ class GpusScreen extends Part {
     if (!cellCount()) {
       return live.lastAt ? empty('No GPU yet', html`Nodes bring GPUs: <code>stoker agent</code>, or <code>stoker up --gpus 4</code> for virtual slots on this machine.`) : empty('Reading GPUs…', '');
     }
+    if (this.wantsGrid()) return this.grid.value ? gpuGrid(this.grid.value.items, filters.state ?? '') : problemMark(this.grid.problem);
     return html`<gpu-heatmap .mode=${mode} .only=${filters.state ?? ''} .known=${this.known.value}
       @cell=${(e) => go('nodes', '', { q: e.detail.node, open: e.detail.node })}></gpu-heatmap>`;
   }
@@ -94,7 +112,7 @@ class GpusScreen extends Part {
 
   legend(filters, mode) {
     const counts = stateCounts();
-    return html`<div class="gpu-legend">${GPU_STATES.map((s, i) => html`<button class="plain small" aria-pressed=${filters.state === s.key ? 'true' : 'false'}
+    return html`<div class="gpu-legend">${GPU_STATES.map((s, i) => html`<button class="plain small" ?hidden=${i > 1 && !counts[i] && filters.state !== s.key} aria-pressed=${filters.state === s.key ? 'true' : 'false'}
         @click=${() => refine({ state: filters.state === s.key ? '' : s.key })} title=${`show only ${s.word}`}>
         <i class="swatch" data-tone=${s.tone} data-state=${s.key}></i>${s.glyph} ${s.word} <b>${count(counts[i])}</b></button>`)}
       <span class="grow"></span>

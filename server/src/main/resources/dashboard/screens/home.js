@@ -3,38 +3,64 @@ import { duration } from '../core/format.js';
 import { Fresh, Part, html, nothing } from '../core/part.js';
 import { maySubmit, myName, within } from '../core/roles.js';
 import { link } from '../core/router.js';
+import { lossMark, requestText, startText, stepText, timeLeftMark } from '../parts/job-words.js';
+import { lastError } from '../parts/last-error.js';
 import { dateMark, empty, jobMark } from '../parts/marks.js';
+import { taskCounts } from '../parts/job-row.js';
 import { useColumns } from '../parts/queue-columns.js';
 import { detail, listing, table } from '../parts/table.js';
+import '../parts/free-gpus.js';
 
 /**
- * @typedef {{metadata: {id: number, name: string}, spec: {queue: string}, status: {state: string, display: string, request: string, attempt: number,
- *   runSeconds: number, submittedAt: string, message: ?string, reason: ?{message: string}}}} Job
+ * @typedef {{metadata: {id: number, name: string}, spec: {user: string, queue: string, realm: string, time: {limitSeconds: ?number}},
+ *   status: {state: string, display: string, request: string, attempt: number, retries: number, runSeconds: number,
+ *   startedAt: ?string, finishedAt: ?string, message: ?string, reason: ?{message: string}, estimate: ?{p50: ?string},
+ *   tasks: ?{failed: number}, progress: ?import('../parts/job-words.js').Progress}}} Job
+ * @typedef {import('../parts/table.js').Column<Job>} Column
  */
 
-/** @type {import('../parts/table.js').Column<Job>[]} */
-const COLUMNS = [
-  ['ID', ({ metadata }) => metadata.id, 'num'],
-  [
-    'Name',
-    ({ metadata, status }) =>
-      html`<a class="name" href=${link('job', String(metadata.id))}>${metadata.name}</a>${detail(status.reason?.message ?? status.message)}`,
-  ],
+const STATUS =
+  'state display request attempt retries runSeconds startedAt finishedAt message reason estimate tasks progress';
+const FIELDS = ['metadata,spec.user,spec.queue,spec.realm,spec.time', ...STATUS.split(' ')].join(',status.');
+
+/** @param {Job} job */
+function title(job) {
+  const { metadata, status } = job;
+  return html`<a class="name" href=${link('job', String(metadata.id))}><span class="muted">${metadata.id}</span> ${metadata.name}</a>
+    ${detail(status.tasks && taskCounts(job))}${detail(status.reason?.message ?? status.message)}${lastError(job)}`;
+}
+
+/** @type {Column[]} */
+const COMMON = [
+  ['Job', title, 'lead'],
   ['State', ({ status }) => jobMark(status.state, status.display)],
-  ['Queue', ({ spec }) => spec.queue],
-  ['Request', ({ status }) => status.request, 'mono'],
-  ['Run', ({ status }) => duration(status.attempt ? status.runSeconds : null), 'num'],
-  ['Submitted', ({ status }) => dateMark(status.submittedAt)],
+  ['Request', ({ status }) => requestText(status.request)],
+  ['Step', ({ status }) => stepText(status.progress), 'num'],
+  ['Loss', ({ status }) => lossMark(status.progress), 'num'],
+  ['Run', ({ status }) => duration(status.runSeconds && status.state !== 'PENDING' ? status.runSeconds : null), 'num'],
 ];
+
+/** @type {Column[]} */
+const ACTIVE = [
+  ...COMMON,
+  [
+    'Time left',
+    (job) => (job.status.state === 'PENDING' ? startText(job.status.estimate) : timeLeftMark(job, job.status.progress)),
+    'num',
+  ],
+];
+
+/** @type {Column[]} */
+const ENDED = [...COMMON, ['Ended', ({ status }) => dateMark(status.finishedAt), 'num']];
 
 /** @param {HomeScreen} host @param {string} path */
 const fresh = (host, path) =>
   new Fresh(host, (/** @type {AbortSignal} */ signal) => get(`/api/v1/${path}`, signal), 2_000);
 
 /** @param {string} state @param {number} limit */
-const ownJobs = (state, limit) => `jobs${query({ user: myName(), state, withoutTasks: true, limit })}`;
+const ownJobs = (state, limit) => `jobs${query({ user: myName(), state, withoutTasks: true, limit, fields: FIELDS })}`;
 
-/** Where an ordinary user begins: their jobs, and the quota and budget of their queues. */
+/** Where an ordinary user begins: free GPUs, their jobs, and the quota and budget of their queues. */
 class HomeScreen extends Part {
   active = fresh(this, ownJobs('active', 20));
   ended = fresh(this, ownJobs('finished', 5));
@@ -46,10 +72,11 @@ class HomeScreen extends Part {
         <a class="button" href=${link('jobs', '', { user: myName() })}>All my jobs</a>
         ${maySubmit() ? html`<a class="button primary" href="#/submit">Submit a job</a>` : nothing}</div>
       <div class="stack">
-        <section class="panel" data-quota><header><h2>Quota and budget</h2></header>${this.quota()}</section>
+        <free-gpus></free-gpus>
         <section class="panel" data-active><header><h2>Running and waiting</h2></header>
-          ${listing(this.active, COLUMNS, empty('No job of yours runs or waits', html`Start one with <code>stoker submit job.yaml</code>.`))}</section>
-        <section class="panel" data-ended><header><h2>Ended</h2></header>${listing(this.ended, COLUMNS, empty('None yet', ''))}</section></div>`;
+          ${listing(this.active, ACTIVE, empty('No job of yours runs or waits', html`Start one with <code>stoker submit job.yaml</code>.`))}</section>
+        <section class="panel" data-ended><header><h2>Ended</h2></header>${listing(this.ended, ENDED, empty('None yet', ''))}</section>
+        <section class="panel" data-quota><header><h2>Quota and budget</h2></header>${this.quota()}</section></div>`;
   }
 
   /** The user's queues, and those above them, whose limits bind too. */
@@ -64,7 +91,8 @@ class HomeScreen extends Part {
       ...(this.active.value?.items ?? []).map((/** @type {Job} */ job) => job.spec.queue),
     ].filter(Boolean);
     const own = all.filter(({ metadata }) => names.some((name) => within(name, metadata.name)));
-    return all.length ? table(useColumns(all), own.length ? own : all) : listing(this.queues, [], nothing);
+    const shown = own.length ? own : all;
+    return all.length ? table(useColumns(all, shown), shown) : listing(this.queues, [], nothing);
   }
 }
 customElements.define('home-screen', HomeScreen);

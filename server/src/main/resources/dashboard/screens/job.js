@@ -7,10 +7,14 @@ import { isLive } from '../core/states.js';
 import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
 import { clockMark, dateMark, jobMark, problemMark, realmMark, warningMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
+import { fold } from '../parts/fold.js';
+import { lossMark, requestText, timeLeftMark } from '../parts/job-words.js';
+import { hasFailed, lastError } from '../parts/last-error.js';
 import { advice } from '../parts/advice.js';
 import { shareLine } from '../parts/user-shares.js';
 import { taskCounts } from '../parts/job-row.js';
 import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
+import { lossName } from '../core/curves.js';
 import { priorityName } from '../core/admission.js';
 import { amount, measured } from '../core/usage.js';
 import { keyed } from 'lit/directives/keyed.js';
@@ -24,6 +28,12 @@ import '../parts/job-curves.js';
 import '../parts/event-list.js';
 
 const LOCAL_PORT = 8888;
+const LEAD_NODES = 4;
+
+const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
+const panel = (title, body) => html`<section class="panel"><header><h2>${title}</h2></header><div class="body">${body}</div></section>`;
+const nodeLinks = (nodes, most) => html`<span class="mono">${nodes.slice(0, most).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `)}${
+  nodes.length > most ? `and ${nodes.length - most} more` : ''}</span>`;
 
 function gpuFacts({ spec, status }) {
   if (!status.gpuUse && !(spec.gpus.count && status.attempts?.length)) return [];
@@ -38,8 +48,8 @@ class JobScreen extends Part {
   constructor() {
     super();
     new Watch(this, live, 'job', 'cluster');
-    this.once = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}`, signal), 5_000);
-    this.why = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}/why`, signal), 2_000);
+    this.once = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}`, signal), 3_000);
+    this.why = new Fresh(this, async (signal) => (this.job()?.status.finishedAt ? undefined : get(`/api/v1/jobs/${this.jobId}/why`, signal)), 2_000);
     this.past = new Fresh(this, async (signal) => (await get(`/api/v1/jobs/${this.jobId}/events?limit=200`, signal)).items.reverse(), 2_000);
   }
 
@@ -71,43 +81,69 @@ class JobScreen extends Part {
         : html`<div class="empty">Reading job ${this.jobId}…</div>`;
     }
     const { status } = job;
-    // The stream does not report each step, so the unsaved work comes from the last poll.
-    const protection = isLive(status.state) && this.once.value?.status.protection;
-    const workers = presentWorkers(status.workers);
+    // The stream does not report each step, so progress comes from the last poll.
+    const polled = isLive(status.state) ? this.once.value?.status : undefined;
+    const progress = polled?.progress ?? status.progress;
+    const protection = polled?.protection;
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
+    const waits = status.state === 'PENDING';
+    const change = isLive(status.state) && mayChange(job.spec) ? html`<job-update .job=${job}></job-update>` : '';
     // Keyed, so that no part keeps the state of the job before.
     return keyed(job.metadata.id, html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning && `Idle job: ${status.gpuUse.idleWarning}.`)}
-      ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
-      <div class="job">
-        <div class="stack">
-          ${this.summary(job)}
-          ${replacementsPanel(status.attempts)}
-          ${ran ? html`<job-use .job=${job}></job-use>` : ''}
-          ${protection ? html`<section class="panel"><header><h2>Protection: ${protection.level}</h2></header><div class="body">
-            <p>${protection.reason}</p>
-            <p class="muted">Unsaved: ${protection.unsavedSteps === null ? '' : `${plural(protection.unsavedSteps, 'step')}, `}${duration(protection.unsavedSeconds)}</p></div></section>` : ''}
-          ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
-            <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
-          ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
-            <div class="body">${timeline(job)}</div><div class="table-wrap" tabindex="0">${attemptsTable(status.attempts)}</div></section>` : ''}
-          ${workers.length ? html`<section class="panel"><header><h2>Workers</h2><span class="grow"></span><span>${workers.length}</span></header>
-            <div class="body flush"><div class="table-wrap capped" tabindex="0">${workersTable(workers)}</div></div></section>` : ''}
-        </div>
-        <div class="stack">
-          ${this.whyPanel(job)}
-          ${isLive(status.state) && mayChange(job.spec) ? html`<job-update .job=${job}></job-update>` : ''}
-          <section class="panel"><header><h2>Log</h2></header><div class="body">${this.log(job, ran)}</div></section>
-          ${ran && status.state === 'RUNNING' && mayReadFiles(job.spec) ? html`<job-console .job=${job}></job-console>` : ''}
-          ${ran && mayReadFiles(job.spec) ? html`<job-outputs .job=${job}></job-outputs>` : ''}
-          <section class="panel"><header><h2>Events</h2></header><div class="body capped" tabindex="0"><event-list .events=${this.past.value} most="200"></event-list></div></section>
-        </div>
-      </div>`);
+      <div class="stack">${this.lead(job, progress)}
+        ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
+        ${waits ? html`<div class="job first">${this.whyPanel(job)}${change}</div>` : ''}
+        ${status.attempts?.length ? html`<div class="job first">
+          ${progress ? panel('Progress', html`<job-curves .jobId=${job.metadata.id} .progress=${progress}></job-curves>`) : ''}
+          ${panel('Log', this.log(job))}</div>` : ''}
+        <div class="job">
+          <div class="stack">
+            ${fold('Details', this.summary(job))}
+            ${ran ? fold('GPU, CPU and memory', html`<job-use .job=${job}></job-use>`) : ''}
+            ${status.attempts?.length ? this.attempts(job) : ''}
+            ${fold('Events', html`<div class="body capped" tabindex="0"><event-list .events=${this.past.value} most="200"></event-list></div>`)}
+            ${replacementsPanel(status.attempts)}
+          </div>
+          <div class="stack">
+            ${ran && mayReadFiles(job.spec) ? html`<job-outputs .job=${job}></job-outputs>` : ''}
+            ${ran && status.state === 'RUNNING' && mayReadFiles(job.spec) ? html`<job-console .job=${job}></job-console>` : ''}
+            ${protection ? panel(`Protection: ${protection.level}`, html`<p>${protection.reason}</p>
+              <p class="muted">Unsaved: ${protection.unsavedSteps === null ? '' : `${plural(protection.unsavedSteps, 'step')}, `}${duration(protection.unsavedSeconds)}</p>`) : ''}
+            ${waits || !isLive(status.state) ? '' : html`${change}${this.whyPanel(job)}`}
+          </div>
+        </div></div>`);
   }
 
-  log({ metadata, spec, status }, ran) {
+  // What went wrong, then the few facts that apply in the job's state.
+  lead(job, progress) {
+    const { spec, status } = job;
+    const waits = status.state === 'PENDING';
+    const failed = hasFailed(job);
+    const { message } = status;
+    return html`${failed ? html`<section class="problem" data-failure><p>${waits && !status.tasks ? `${plural(status.retries, 'attempt')} failed. ` : ''}${
+        message || (status.tasks ? `${plural(status.tasks.failed, 'task')} failed.` : '')}</p>${lastError(job)}</section>` : ''}
+      <section class="panel"><div class="body"><dl class="brief" data-lead>
+        ${status.state === 'RUNNING' && !status.tasks ? fact('Time left', timeLeftMark(job, progress)) : ''}
+        ${progress?.scalars[lossName(Object.keys(progress.scalars))] === null ? fact('Loss', lossMark(progress)) : ''}
+        ${waits || !status.firstStartedAt ? fact('Waited', duration(status.waitSeconds)) : fact('Running time', duration(status.runSeconds))}
+        ${status.finishedAt ? fact('Ended', clockMark(Date.parse(status.finishedAt))) : ''}
+        ${status.tasks ? fact('Array', taskCounts(job)) : ''}
+        ${fact('Request', requestText(status.request))}${status.nodes.length && !waits ? fact('Nodes', nodeLinks(status.nodes, LEAD_NODES)) : ''}
+        ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
+        ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
+        ${status.attempt > 1 ? fact('Attempt', status.attempt) : ''}${fact('User', spec.user)}${fact('Queue', spec.queue)}
+      </dl>${message && !failed ? html`<p class="note">${message}</p>` : ''}</div></section>`;
+  }
+
+  attempts(job) {
+    const workers = presentWorkers(job.status.workers);
+    return fold('Attempts and workers', html`<div class="body">${timeline(job)}</div><div class="table-wrap" tabindex="0">${attemptsTable(job.status.attempts)}</div>
+      ${workers.length ? html`<div class="table-wrap capped note" tabindex="0">${workersTable(workers)}</div>` : ''}`);
+  }
+
+  log({ metadata, spec, status }) {
     if (spec.realm === 'simulated') return html`<p class="muted">A simulated worker runs no program, so it writes nothing.</p>`;
     if (!mayReadLog(spec)) return html`<p class="muted">Only ${spec.user} and operators may read this log.</p>`;
-    if (!ran) return html`<p class="muted">${status.tasks ? 'Each task has its own log.' : 'It has not run yet.'}</p>`;
     return html`<log-view .jobId=${metadata.id} .ranks=${spec.workers} .attempts=${status.attempts} .attempt=${status.attempt} .live=${isLive(status.state)}></log-view>`;
   }
 
@@ -129,31 +165,26 @@ class JobScreen extends Part {
   summary(job) {
     const { metadata, spec, status } = job;
     const labels = Object.entries(metadata.labels).filter(([name]) => !name.startsWith('stoker/') && name !== 'stoker.io/worker-retries');
-    const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
-    return html`<section class="panel"><header><h2>Summary</h2></header><div class="body"><dl class="facts">
-      ${fact('Queue', spec.queue)}${fact('User', spec.user)}${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
-      ${fact('Request', html`<span class="mono">${status.request}</span>`)}
+    return html`<div class="body"><dl class="facts">
+      ${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
       ${fact('Per worker', [spec.gpus.count && `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU`, spec.cpuMilli && `${trim(spec.cpuMilli / 1000, 3)} CPU`,
         spec.memoryMib && mib(spec.memoryMib)].filter(Boolean).join(', '))}
-      ${fact('Waited', duration(status.waitSeconds))}${fact('Running time', duration(status.startedAt ? status.runSeconds : null))}
-      ${fact('Attempt', `${status.attempt || '–'} · ${status.retries} of ${spec.retries.max} retries used`)}
+      ${fact('Waited', duration(status.waitSeconds))}
+      ${fact('Retries', `${status.retries} of ${spec.retries.max} used${status.requeues ? `, ${plural(status.requeues, 'requeue')}` : ''}`)}
       ${spec.retries.group ? fact('Retry scope', `worker, group ${spec.retries.group}`) : ''}
       ${fact('Submitted', dateMark(status.submittedAt))}
-      ${fact('Ended', status.finishedAt ? html`${clockMark(Date.parse(status.finishedAt))} ${status.cause ? status.cause.toLowerCase().replaceAll('_', ' ') : ''}${status.exitCode === null ? '' : `, code ${status.exitCode}`}` : 'not yet')}
+      ${status.exitCode === null ? '' : fact('Exit code', status.exitCode)}
       ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}
       ${gpuFacts(job).map(([name, value]) => fact(name, value))}
-      ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
-      ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
-      ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.slice(0, 32).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}${status.nodes.length > 32 ? `and ${status.nodes.length - 32} more` : ''}</span>`)}
+      ${status.nodes.length > LEAD_NODES ? fact('Nodes', nodeLinks(status.nodes, 32)) : ''}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
-      ${status.tasks ? html`<div class="whole"><dt>Array</dt><dd>${taskCounts(job)}</dd></div>` : ''}
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
         ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}
       ${spec.image ? fact('Image', spec.image) : ''}
       ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
         <dd class="mono">stoker exec ${metadata.id}</dd><dd class="mono">stoker ssh ${metadata.id}</dd>${spec.ports.map((port, i) => forward(metadata.id, port, LOCAL_PORT + i))}</div>` : ''}
-    </dl>${status.message ? html`<p class="note">${status.message}</p>` : ''}${this.gpuTime(status.gpuSeconds)}</div></section>`;
+    </dl>${this.gpuTime(status.gpuSeconds)}</div>`;
   }
 
   gpuTime(seconds) {
@@ -173,7 +204,7 @@ class JobScreen extends Part {
       <p>${why.primary?.message ?? why.summary}</p>
       ${why.position ? html`<p class="muted">Position ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall; waiting ${duration(why.waitingSeconds)} under the order “${why.policy.order}”.</p>` : ''}
       ${shareLine(why.userShare)}
-      ${advice(why)}
+      ${advice(why, true)}
       ${why.history?.length ? html`<ul class="history">${why.history.map((h) => html`<li><span class="faint mono">${clockMark(Date.parse(h.time))}</span> ${h.message}</li>`)}</ul>` : ''}
       <p class="faint">In a terminal: <code class="mono">stoker why ${job.metadata.id}</code></p></div></section>`;
   }

@@ -8,10 +8,12 @@ import { count } from '../core/format.js';
 import { isLive } from '../core/states.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { COLUMNS, jobRow } from '../parts/job-row.js';
-import { mayChange, mayRelease, maySubmit, myName } from '../core/roles.js';
+import { anonymous, mayChange, mayRelease, maySubmit, myName } from '../core/roles.js';
 import { dropdown, realmFilter } from '../parts/segments.js';
 
 const PAGE = 50;
+const FIRST_PAGE = { token: '', before: 0, ended: false };
+const EVERYBODY = { user: '', all: 'users' };
 const REFRESH_MILLIS = 1_000;
 const SELDOM_MILLIS = 3_000; // when nothing changes, waiting times still grow
 const RANGES = [['', 'Any time'], ['1h', 'Last hour'], ['1d', 'Last day'], ['7d', 'Last 7 days'], ['30d', 'Last 30 days']];
@@ -28,8 +30,8 @@ class JobsScreen extends Part {
     super();
     this.picked = new Set();
     this.cursor = -1;
-    this.pages = [''];
-    this.page = new Fresh(this, (signal) => get(`/api/v1/jobs${query(this.parameters())}`, signal), SELDOM_MILLIS);
+    this.pages = [FIRST_PAGE];
+    this.page = new Fresh(this, (signal) => this.read(signal), SELDOM_MILLIS);
     this.queues = new Fresh(this, (signal) => get('/api/v1/queues?limit=500', signal), 10_000);
     this.listeners = {
       next: () => this.step(1), previous: () => this.step(-1), select: () => this.pick(this.rows()[this.cursor]),
@@ -38,13 +40,15 @@ class JobsScreen extends Part {
     new Watch(this, live, 'cluster');
     this.routed = () => {
       if (router.route.screen !== 'jobs') return;
-      this.pages = [''];
+      if (openOnMine()) return;
+      this.pages = [FIRST_PAGE];
       this.page.refresh();
     };
     this.changed = () => this.soon();
   }
 
   connectedCallback() {
+    openOnMine();
     super.connectedCallback();
     router.addEventListener('route', this.routed);
     live.addEventListener('jobs', this.changed);
@@ -67,9 +71,26 @@ class JobsScreen extends Part {
     }, REFRESH_MILLIS);
   }
 
-  parameters() {
+  // Without a chosen state or order, active jobs come first, and ended ones follow on the same page.
+  async read(signal) {
     const { q, state, queue, realm, sort, user, since, array } = router.route.filters;
-    return { q, state, queue, realm, sort, user, since, array, withoutTasks: array ? '' : true, limit: PAGE, continue: this.pages.at(-1) };
+    const list = (more) => get(`/api/v1/jobs${query({ q, state, queue, realm, sort, user, since, array, withoutTasks: array ? '' : true, limit: PAGE, ...more })}`, signal);
+    const { token, before, ended } = this.pages.at(-1);
+    const pageOf = (items, last, total, inEnded) => ({
+      items, total, warning: last.warning, next: last.continue && { token: last.continue, before: before + items.length, ended: inEnded },
+    });
+    if (state || sort) {
+      const { items, metadata } = await list({ continue: token });
+      return pageOf(items, metadata, metadata.total, false);
+    }
+    const [active, past] = await Promise.all([
+      list({ state: 'active', ...(ended ? { limit: 1 } : { continue: token }) }), list({ state: 'finished', continue: ended ? token : '' })]);
+    const total = active.metadata.total + past.metadata.total;
+    if (ended) return pageOf(past.items, past.metadata, total, true);
+    if (active.metadata.continue) return pageOf(active.items, active.metadata, total, false);
+    // An ended job that still holds GPUs is in both lists.
+    const items = [...new Map([...active.items, ...past.items].map((job) => [job.metadata.id, job])).values()];
+    return pageOf(items, past.metadata, total - (active.items.length + past.items.length - items.length), true);
   }
 
   rows() {
@@ -95,9 +116,8 @@ class JobsScreen extends Part {
     }
   }
 
-  turn(token) {
-    if (token === undefined) this.pages = this.pages.slice(0, -1);
-    else this.pages = [...this.pages, token];
+  turn(next) {
+    this.pages = next ? [...this.pages, next] : this.pages.slice(0, -1);
     this.cursor = -1;
     this.page.refresh();
   }
@@ -109,10 +129,10 @@ class JobsScreen extends Part {
         <div class="segments" role="group" aria-label="State">${VIEWS.map(([state, label]) => html`
           <button aria-pressed=${(filters.state ?? '') === state ? 'true' : 'false'} @click=${() => refine({ state })}>${label}</button>`)}</div>
         <button data-mine aria-pressed=${filters.user === myName() ? 'true' : 'false'} title=${`Jobs of ${myName()}`}
-          @click=${() => refine({ user: filters.user === myName() ? '' : myName() })}>Mine</button>
+          @click=${() => refine(filters.user === myName() ? EVERYBODY : { user: myName(), all: '' })}>Mine</button>
         <span class="grow"></span>
         ${filters.q ? html`<button class="small" @click=${() => refine({ q: '' })} title="Remove this search">“${filters.q}” ✕</button>` : ''}
-        ${filters.user && filters.user !== myName() ? html`<button class="small" @click=${() => refine({ user: '' })}>user ${filters.user} ✕</button>` : ''}
+        ${filters.user && filters.user !== myName() ? html`<button class="small" @click=${() => refine(EVERYBODY)}>user ${filters.user} ✕</button>` : ''}
         ${filters.array ? html`<button class="small" @click=${() => refine({ array: '' })}>started tasks of array ${filters.array} ✕</button>` : ''}
         ${dropdown('Queue', 'queue', [['', 'All queues'], ...(this.queues.value?.items ?? []).map(({ metadata }) => [metadata.name, metadata.name])], filters.queue)}
         ${dropdown('Time range', 'since', RANGES, filters.since)}
@@ -120,7 +140,7 @@ class JobsScreen extends Part {
         ${maySubmit() ? html`<a class="button primary" href="#/submit">Submit a job</a>` : ''}
       </div>
       ${problemMark(this.page.problem)}
-      ${warningMark(this.page.value?.metadata.warning)}
+      ${warningMark(this.page.value?.warning)}
       <section class="panel">${this.bulk()}<div class="table-wrap" tabindex="0">${this.table(filters)}</div>${this.pager()}</section>`;
   }
 
@@ -142,7 +162,7 @@ class JobsScreen extends Part {
     const rows = this.rows();
     if (!this.page.value) return html`<div class="empty">${this.page.problem ? '' : 'Reading jobs…'}</div>`;
     if (!rows.length) return this.nothing(filters);
-    const sort = filters.sort ?? '-metadata.id';
+    const sort = filters.sort ?? (filters.state ? '-metadata.id' : '');
     return html`<table class="jobs"><colgroup>${Array.from({ length: COLUMNS.length + 1 }, () => html`<col>`)}</colgroup><thead><tr><th><span class="sr">Select</span></th>${COLUMNS.map((c) => {
       const sorted = sort.replace('-', '') === c.sort && c.sort;
       return html`<th class=${c.num ? 'num' : ''} aria-sort=${sorted ? (sort.startsWith('-') ? 'descending' : 'ascending') : 'none'}>
@@ -153,20 +173,27 @@ class JobsScreen extends Part {
   }
 
   nothing(filters) {
-    if (Object.values(filters).some(Boolean)) {
-      return empty('No job matches', html`<a class="quiet-link" href=${link('jobs')}>Show all jobs</a>`);
+    if (Object.keys(filters).some((name) => name !== 'all')) {
+      return empty('No job matches', html`<a class="quiet-link" href=${link('jobs', '', EVERYBODY)}>Show the jobs of all users</a>`);
     }
     return empty('No job yet', html`Submit one with <code>stoker submit job.yaml</code> or <code>stoker run -- nvidia-smi</code>.`);
   }
 
   pager() {
-    const list = this.page.value?.metadata;
+    const list = this.page.value;
     if (!list) return '';
-    const first = (this.pages.length - 1) * PAGE;
+    const first = this.pages.at(-1).before;
     return html`<div class="pager"><span class="muted">${list.total ? `${count(first + 1)}–${count(first + this.rows().length)} of ${count(list.total)}` : 'none'}</span>
       <span class="grow"></span>
       <button class="small" ?disabled=${this.pages.length < 2} @click=${() => this.turn()}>Previous page</button>
-      <button class="small" ?disabled=${!list.continue} @click=${() => this.turn(list.continue)}>Next page</button></div>`;
+      <button class="small" ?disabled=${!list.next} @click=${() => this.turn(list.next)}>Next page</button></div>`;
   }
 }
 customElements.define('jobs-screen', JobsScreen);
+
+// An address without any filter means the user's own jobs.
+function openOnMine() {
+  const bare = !anonymous() && !Object.keys(router.route.filters).length;
+  if (bare) refine({ user: myName() });
+  return bare;
+}

@@ -5,7 +5,7 @@ import { get } from '../core/api.js';
 import { link, refine, router } from '../core/router.js';
 import { drain, undrain } from '../core/actions.js';
 import { between, count, duration, mib, percent, trim, watts } from '../core/format.js';
-import { empty, nodeMark, realmMark, bar } from '../parts/marks.js';
+import { empty, nodeMark, ownerMark, realmMark, bar } from '../parts/marks.js';
 import { gpuTable } from '../parts/gpu-table.js';
 import { mayOperate } from '../core/roles.js';
 import { realmFilter } from '../parts/segments.js';
@@ -77,7 +77,7 @@ class NodesScreen extends Part {
     const { metadata, spec, status } = node;
     const { total, allocated, idle, faulted } = status.gpus;
     return html`<tr data-node=${metadata.name}>
-      <td><button class="plain small name mono" aria-expanded=${open ? 'true' : 'false'} @click=${() => this.toggle(metadata.name)}>${open ? '▾' : '▸'} ${metadata.name}</button></td>
+      <td><button class="plain small name mono" aria-expanded=${open ? 'true' : 'false'} @click=${() => this.toggle(metadata.name)}>${open ? '▾' : '▸'} ${metadata.name}</button> ${ownerMark(spec.owner)}</td>
       <td>${nodeMark(node)}${detail((status.state === 'UP' && status.drainReason) || status.stateReason || status.drainReason)}</td>
       <td title=${`${allocated} allocated, ${idle} idle, ${faulted} faulted, ${total} in all`}><div class="gpu-use">
         ${bar(total ? status.gpus.heldMilli / (total * 1000) : 0, faulted ? 'warn' : undefined, `${allocated} of ${total} GPUs`)}<span>${allocated}/${total}${faulted ? ` ✖${faulted}` : ''}</span></div></td>
@@ -99,7 +99,7 @@ class NodesScreen extends Part {
   detail(node) {
     const gpus = this.gpus.value?.items;
     return html`<div class="node-detail"><p class="muted"><span class="mono">${node.spec.address}</span> · lease ${node.spec.leaseSeconds}s ·
-      heard ${trim(node.status.lastHeardSeconds ?? 0)} s ago · <a class="quiet-link" href=${link('gpus')}>heatmap</a> · <code class="mono">stoker gpus ${node.metadata.name}</code></p>
+      heard ${trim(node.status.lastHeardSeconds ?? 0)} s ago · <a class="quiet-link" href=${link('gpus')}>all GPUs</a> · <code class="mono">stoker gpus ${node.metadata.name}</code></p>
       ${gpus ? gpuTable(gpus) : html`<p class="faint">Reading GPUs…</p>`}</div>`;
   }
 }

@@ -3,20 +3,25 @@ import { live, addEvents } from '../core/live.js';
 import { recent } from '../core/history.js';
 import { cellRows, stateCounts, cellCount } from '../core/cells.js';
 import { get } from '../core/api.js';
-import { byId } from '../core/fleet.js';
-import { count, percent, duration, watts, gpusOfMilli, rate } from '../core/format.js';
+import { byName } from '../core/fleet.js';
+import { count, plural, percent, duration, watts, gpusOfMilli, rate } from '../core/format.js';
 import { link } from '../core/router.js';
 import { GPU_STATES } from '../core/states.js';
 import { amount, dayStart } from '../core/usage.js';
-import { empty, spark, warningMark } from '../parts/marks.js';
+import { clockMark, empty, spark, warningMark } from '../parts/marks.js';
 import { groupReasons } from '../parts/why-bars.js';
 import { timeRange } from '../parts/segments.js';
+import { lastError } from '../parts/last-error.js';
+import '../parts/free-gpus.js';
 import '../parts/line-chart.js';
 import '../parts/node-card.js';
 import '../parts/event-list.js';
 
 const MOST_CARDS = 16;
 const MAX_WARNINGS = 3;
+const FAILED = 'FAILED,TIMED_OUT,DEADLINE_MISSED';
+// Sign-ins are in the audit log, and single tasks on their array's page.
+const isNews = (e) => !e.fields.task && !['TokenCreated', 'TokenRevoked', 'SigningKeySet', 'UsageChanged'].includes(e.type);
 const USE = [
   { name: 'allocated', label: 'allocated', colour: 'curve-a', fill: true },
   { name: 'busy', label: 'busy', colour: 'curve-b' },
@@ -35,6 +40,7 @@ class OverviewScreen extends Part {
       '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', signal), 2_000);
     this.active = new Fresh(this, (signal) => get(
       '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', signal), 2_000);
+    this.failed = new Fresh(this, (signal) => get(`/api/v1/jobs?state=${FAILED}&withoutTasks=true&since=1d&limit=4`, signal), 10_000);
     this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${new Date(dayStart()).toISOString()}`, signal), 60_000);
     this.budgets = new Fresh(this, (signal) => get('/api/v1/power-budgets?limit=1000', signal), 30_000);
     this.past = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=400', signal)).items));
@@ -44,7 +50,7 @@ class OverviewScreen extends Part {
     const c = live.cluster;
     if (!c) return html`<div class="empty"><b>Reading the cluster…</b>Waiting for the first data.</div>`;
     return html`<div class="screen-head"><h1>Overview</h1><span class="grow"></span>${timeRange()}</div>
-      ${this.powerWarnings()}${this.headline(c)}
+      ${this.powerWarnings()}<free-gpus></free-gpus>${this.headline(c)}
       <div class="overview">
         <div class="stack">
           <div class="curves">
@@ -58,10 +64,21 @@ class OverviewScreen extends Part {
         <div class="stack">
           <section class="panel"><header><h2>Why jobs wait</h2><span class="grow"></span><span>${count(c.jobs.pending)}</span></header>
             <div class="body"><why-bars .reasons=${this.waiting.value && groupReasons(this.waiting.value.items)}></why-bars></div></section>
+          ${this.failures(c)}
           <section class="panel"><header><h2>Recent events</h2></header>
-            <div class="body"><event-list .events=${live.events} most="16"></event-list></div></section>
+            <div class="body"><event-list .events=${live.events.filter(isNews)} most="16"></event-list></div></section>
         </div>
       </div>`;
+  }
+
+  failures(c) {
+    const { items = [], metadata } = this.failed.value ?? {};
+    if (!items.length && !c.openFaults) return '';
+    return html`<section class="panel" data-failures><header><h2>Failures</h2><span class="grow"></span>
+      ${c.openFaults ? html`<a class="quiet-link" href="#/faults">${plural(c.openFaults, 'open fault')}</a>` : ''}
+      ${items.length ? html`<a class="quiet-link" href=${link('jobs', '', { state: FAILED, since: '1d' })}>${plural(metadata.total, 'job')} in 24 h</a>` : ''}</header>
+      <div class="body"><ul class="failures">${items.map((job) => html`<li><a class="name" href=${link('job', job.metadata.id)}>${job.metadata.id} ${job.metadata.name}</a>
+        <span class="muted">${job.spec.user}, ${clockMark(Date.parse(job.status.finishedAt))}: ${job.status.message}</span>${lastError(job)}</li>`)}</ul></div></section>`;
   }
 
   powerWarnings() {
@@ -95,7 +112,7 @@ class OverviewScreen extends Part {
     if (number > MOST_CARDS) return this.manyNodes(number);
     const rows = new Map(cellRows().map((r) => [r.id, r]));
     const names = new Map((this.active.value?.items ?? []).map((j) => [j.metadata.id, j.metadata.name]));
-    return html`<section aria-label="Nodes" class="cards">${[...live.nodes.values()].sort(byId).map((n) => html`<node-card .node=${n} .row=${rows.get(n.metadata.id)} .jobs=${names}></node-card>`)}</section>`;
+    return html`<section aria-label="Nodes" class="cards">${[...live.nodes.values()].sort(byName).map((n) => html`<node-card .node=${n} .row=${rows.get(n.metadata.id)} .jobs=${names}></node-card>`)}</section>`;
   }
 
   manyNodes(number) {

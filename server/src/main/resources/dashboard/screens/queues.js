@@ -2,9 +2,10 @@ import { Part, Fresh, html } from '../core/part.js';
 import { get } from '../core/api.js';
 import { addQueue, queueVerb } from '../core/actions.js';
 import { duration } from '../core/format.js';
+import { filled } from '../parts/fields.js';
 import { empty } from '../parts/marks.js';
 import { RULE_COLUMNS, useColumns } from '../parts/queue-columns.js';
-import { listing, table } from '../parts/table.js';
+import { filledColumns, listing, table } from '../parts/table.js';
 import { sharesPanel } from '../parts/user-shares.js';
 import { mayOperate, mayPause } from '../core/roles.js';
 
@@ -24,8 +25,8 @@ class QueuesScreen extends Part {
   async add(event) {
     event.preventDefault();
     const form = event.target;
-    const name = new FormData(form).get('name').trim();
-    if (name && await addQueue(name)) {
+    const { name, owns } = filled(form);
+    if (name && await addQueue(name, owns)) {
       form.reset();
       this.queues.refresh();
     }
@@ -36,12 +37,14 @@ class QueuesScreen extends Part {
     const policy = this.policy.value?.spec;
     return html`<div class="screen-head"><h1>Queues</h1><span class="grow"></span>
         ${policy ? html`<span class="muted">order <b>${policy.order}</b> · placement <b>${policy.place}</b> · ${policy.strict
-          ? 'no job overtakes the first' : policy.backfill !== 'none' ? html`backfill <b>${policy.backfill}</b>` : `others may pass for ${duration(policy.reserveAfterSeconds)}`}</span>` : ''}</div>
+          ? 'no job overtakes the first' : policy.backfill !== 'none' ? html`backfill <b>${policy.backfill}</b>` : `others may pass for ${duration(policy.reserveAfterSeconds)}`}
+          · <span title="policy lendUnassigned" data-lending>GPUs outside quotas are <b>${policy.lendUnassigned === 'on' ? 'lent' : 'not lent'}</b></span></span>` : ''}</div>
       <div class="stack"><section class="panel">${listing(this.queues, [...useColumns(queues), ['', (queue) => this.action(queue), 'row-actions']],
           empty('No queue yet', html`Operators add one with <code>stoker queue create</code>.`))}
         ${mayOperate() ? html`<form class="pager" @submit=${this.add}><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue">
+          <input name="owns" maxlength="4096" placeholder="own nodes, such as n03" aria-label="Nodes that it owns">
           <button class="small">Add queue</button></form>` : ''}</section>
-      ${queues.length ? html`<section class="panel"><header><h2>Members and limits</h2></header>${table(RULE_COLUMNS, queues)}</section>` : ''}
+      ${queues.length ? html`<section class="panel"><header><h2>Members and limits</h2></header>${table(filledColumns(RULE_COLUMNS, queues), queues)}</section>` : ''}
       ${sharesPanel(this.shares)}</div>`;
   }
 

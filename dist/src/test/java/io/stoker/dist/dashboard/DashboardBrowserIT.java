@@ -40,6 +40,7 @@ class DashboardBrowserIT {
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
     private static final List<String> SCREENS =
             List.of(
+                    "home",
                     "overview",
                     "jobs",
                     "services",

@@ -138,7 +138,7 @@ class SignInBrowserIT {
             admin.navigate(controller.url() + "/docs");
             for (String role : List.of("viewer", "submitter", "operator")) {
                 Page page = browser.newPage();
-                page.navigate(controller.url() + "/#/jobs");
+                page.navigate(controller.url() + "/#/jobs?all=users");
                 page.fill("sign-in input", (String) admin.evaluate(NEW_TOKEN, role));
                 page.click("sign-in button");
                 page.waitForSelector("tr[data-job] td:text-is('ada')");

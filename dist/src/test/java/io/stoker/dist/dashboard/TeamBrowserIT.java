@@ -113,7 +113,7 @@ class TeamBrowserIT {
                         call(admin, "POST", "tokens", "{user: '" + name + "'}").get("secret")));
     }
 
-    private static Map<?, ?> call(Page page, String method, String path, String body) {
+    static Map<?, ?> call(Page page, String method, String path, String body) {
         return (Map<?, ?>)
                 page.evaluate(
                         "import('/ui/core/api.js').then((api) => api.call('%s', '/api/v1/%s', %s))"
@@ -123,6 +123,11 @@ class TeamBrowserIT {
     private void inspect(String name) {
         Chromium.screenshot(ada, name);
         errors.addAll(Accessibility.faults(ada));
+    }
+
+    private static void unfold(Page page, String title) {
+        page.locator("details:has(h2:text-is('%s'))".formatted(title))
+                .evaluate("fold => fold.open = true");
     }
 
     private Object submit(String job) {
@@ -142,6 +147,7 @@ class TeamBrowserIT {
             Download file = ada.waitForDownload(() -> ada.click("job-outputs td a"));
             assertThat(file.suggestedFilename()).isEqualTo("a #1.html");
             assertThat(file.path()).hasContent("<h1>loss");
+            unfold(ada, "GPU, CPU and memory");
             ada.waitForFunction(
                     "() => document.querySelector('job-use [data-value=memoryMib]')?.textContent > 0");
 
@@ -225,8 +231,9 @@ class TeamBrowserIT {
                         "GREETING=a=b\nSTOKER_GIT_COMMIT=4f0c2a9e")
                 .forEach((name, value) -> ada.fill("[name=" + name + "]", value));
         ada.click("submit-screen button.primary");
-        assertThat(ada.innerText("job-screen .facts"))
-                .contains("vision", "3 GPU, 0.5 CPU, 256 MiB", "2h 00m", "4f0c2a9e");
+        assertThat(ada.innerText("[data-lead]")).contains("vision", "3 GPUs", "2h 00m");
+        assertThat(ada.textContent("job-screen .facts"))
+                .contains("3 GPU, 0.5 CPU, 256 MiB", "4f0c2a9e");
         return ada.innerText("h1 .mono");
     }
 
@@ -249,7 +256,8 @@ class TeamBrowserIT {
         try (Page ben = user("ben")) {
             show(ben, "job/" + job);
             ben.waitForSelector("text=Only ada and operators");
-            assertThat(ben.locator("job-outputs, job-screen button").count()).isZero();
+            assertThat(ben.locator("job-outputs, job-screen button:not(job-curves *)").count())
+                    .isZero();
             assertThatThrownBy(() -> call(ben, "POST", "jobs/" + job + "/console", "{}"))
                     .hasMessageContaining("ada");
             for (String path : List.of("logs/download", "outputs/list", "outputs/download")) {
@@ -285,7 +293,8 @@ class TeamBrowserIT {
         ada.selectOption("[name=priority]", "low");
         ada.selectOption("[name=queue]", "default");
         ada.click("job-update button");
-        assertThat(ada.innerText(".facts:has-text('30m 00s')")).contains("low", "default");
+        assertThat(ada.innerText("[data-lead]:has-text('30m 00s')")).contains("default");
+        assertThat(ada.textContent(".facts")).contains("low");
     }
 
     @Test
@@ -323,7 +332,8 @@ class TeamBrowserIT {
         String failed = "job-tasks tr:has-text('failed'):has-text('0.3759')";
         ada.waitForSelector(failed);
         assertThat(ada.locator(failed + " td").allTextContents()).contains("1", "0.375", "<b>x");
-        assertThat(ada.locator("job-tasks th").allTextContents()).contains("LR", "TAG", "accuracy");
+        assertThat(ada.locator("job-tasks th").allTextContents())
+                .contains("LR", "TAG", "accuracy ↓");
         inspect("sweep");
         try (Page eve = user("eve")) {
             show(eve, "job/" + sweep);
@@ -348,6 +358,7 @@ class TeamBrowserIT {
         inspect("ended");
 
         ada.click("button:text-is('Run again')");
+        unfold(ada, "Attempts and workers");
         ada.waitForSelector(".attempt-bar i:nth-of-type(2)[data-tone=good]");
     }
 
@@ -386,6 +397,8 @@ class TeamBrowserIT {
                                         .setContentType("application/json")
                                         .setBody(samples)));
         show(ada, "job/" + job);
+        ada.waitForSelector("h1:has-text('%s')".formatted(job));
+        unfold(ada, "GPU, CPU and memory");
 
         assertThat(ada.innerText("[data-value=gpuUtilizationRatio]:has-text('%')"))
                 .isEqualTo("75%");

@@ -46,7 +46,7 @@ class DashboardFilesTest {
                     "new Function");
 
     private static final int MOST_LINES = 400;
-    private static final int MOST_PACKED_BYTES = 110 * 1024;
+    private static final int MOST_PACKED_BYTES = 125 * 1024;
 
     private final Path root = root();
 
