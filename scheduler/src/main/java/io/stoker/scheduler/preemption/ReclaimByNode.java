@@ -6,9 +6,11 @@ import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.NodeRoom;
 import io.stoker.scheduler.capacity.RoomTable;
+import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,13 +20,35 @@ import java.util.Set;
 
 /// Orders borrowers so that what they give back lies together. A queue gives back only as much as
 /// it borrows, and its gangs of the lowest priority may be scattered, or on nodes that the waiting
-/// job may not use.
+/// job may not use. An instance serves one cycle.
 final class ReclaimByNode {
     /// @param gangs those that leave a node for some workers
     /// @param gain how many more that are than the node's yield before
     private record Yield(int gain, List<RunningGang> gangs, long gpuMilliEach) {}
 
-    private ReclaimByNode() {}
+    private record OnNode(int node, List<RunningGang> gangs) {
+        boolean endsWith(RunningGang gang) {
+            return !gangs.isEmpty() && gangs.getLast().epoch() == gang.epoch();
+        }
+    }
+
+    private Set<String> mergedQueues = Set.of();
+    private List<RunningGang> merged = List.of();
+
+    /// {@return these queues' gangs in [GangOrder#FIRST_TO_GIVE]} No gang comes or goes during a
+    /// cycle, so all its searches against the same queues share one list.
+    ///
+    /// @param queues the gangs of each queue, in that order
+    List<RunningGang> merged(Map<String, Collection<RunningGang>> queues) {
+        if (!mergedQueues.equals(queues.keySet())) {
+            mergedQueues = new LinkedHashSet<>(queues.keySet());
+            merged = new ArrayList<>();
+            queues.values().forEach(merged::addAll);
+            // The library's sort only merges runs that are in order already.
+            merged.sort(GangOrder.FIRST_TO_GIVE);
+        }
+        return merged;
+    }
 
     /// @param borrowers the first to be stopped first
     static List<RunningGang> order(FreeIndex free, Shape.Key gang, List<RunningGang> borrowers) {
@@ -34,25 +58,18 @@ final class ReclaimByNode {
                         .required()
                         .map(one -> one == Level.ISLAND ? Level.NODE : one)
                         .orElse(Level.CLUSTER);
-        Map<Integer, Set<RunningGang>> byNode = new LinkedHashMap<>();
-        for (RunningGang borrower : borrowers) {
-            borrower.held().stream()
-                    .map(Allocation::nodeId)
-                    .filter(rooms::takesWork)
-                    .forEach(node ->
-                            byNode.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(borrower));
-        }
         Map<Integer, List<Yield>> byDomain = new LinkedHashMap<>();
-        byNode.forEach((node, gangs) -> {
-            int domain = free.domains().numberOf(level, node);
+        var room = new NodeRoom(rooms.request());
+        for (OnNode there : byNode(borrowers, rooms, free.nodeLimit())) {
+            int domain = free.domains().numberOf(level, there.node());
             if (domain != Domains.NONE) {
                 addYields(
                         rooms,
-                        node,
-                        gangs,
+                        room,
+                        there,
                         byDomain.computeIfAbsent(domain, _ -> new ArrayList<>()));
             }
-        });
+        }
         return byDomain.entrySet().stream()
                 .filter(domain ->
                         rooms.in(level, domain.getKey())
@@ -67,13 +84,33 @@ final class ReclaimByNode {
                 .toList();
     }
 
+    /// {@return the nodes that take the worker, in the order of their first borrowers}
+    private static List<OnNode> byNode(
+            List<RunningGang> borrowers, RoomTable rooms, int nodeLimit) {
+        List<OnNode> nodes = new ArrayList<>();
+        OnNode[] byId = new OnNode[nodeLimit];
+        for (RunningGang borrower : borrowers) {
+            for (Allocation held : borrower.held()) {
+                int node = held.nodeId();
+                if (byId[node] == null && rooms.takesWork(node)) {
+                    byId[node] = new OnNode(node, new ArrayList<>());
+                    nodes.add(byId[node]);
+                }
+                if (byId[node] != null && !byId[node].endsWith(borrower)) {
+                    byId[node].gangs().add(borrower);
+                }
+            }
+        }
+        return nodes;
+    }
+
     private static void addYields(
-            RoomTable rooms, int node, Set<RunningGang> gangs, List<Yield> yields) {
-        var room = new NodeRoom(rooms.request());
+            RoomTable rooms, NodeRoom room, OnNode there, List<Yield> yields) {
+        int node = there.node();
         rooms.read(node, room);
         long gpuMilli = 0;
-        var leaving = new ArrayList<RunningGang>();
-        for (RunningGang gang : gangs) {
+        int leaving = 0;
+        for (RunningGang gang : there.gangs()) {
             int before = room.fitting();
             for (Allocation held : gang.held()) {
                 if (held.nodeId() == node) {
@@ -81,12 +118,12 @@ final class ReclaimByNode {
                 }
             }
             gpuMilli += gang.heldGpuMilli();
-            leaving.add(gang);
+            leaving++;
             if (room.fitting() > before) {
                 yields.add(
                         new Yield(
                                 room.fitting() - before,
-                                List.copyOf(leaving),
+                                there.gangs().subList(0, leaving),
                                 gpuMilli / (room.fitting() - rooms.on(node))));
             }
         }

@@ -5,7 +5,6 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
-import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.order.Order;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,7 +82,9 @@ final class Rivalry {
     private final Map<Long, PendingJob> rankedAs = new TreeMap<>();
 
     /// The gangs of each queue that the last [#challenger] may reclaim from.
-    private final List<Collection<RunningGang>> borrowing = new ArrayList<>();
+    private final Map<String, Collection<RunningGang>> borrowing = new LinkedHashMap<>();
+
+    private final ReclaimByNode byNode = new ReclaimByNode();
 
     private final Set<Long> inQueueRefused = new TreeSet<>();
 
@@ -197,18 +199,20 @@ final class Rivalry {
         }
         // Waiting for a minimum run time, a shrink or a borrower's start is quicker than a stop
         // that takes an hour or more.
-        boolean quickerSoon =
-                borrowing.stream().flatMap(Collection::stream).anyMatch(this::mayStopSoon)
-                        || borrowing.stream()
-                                .map(gangs -> gangs.iterator().next().job().spec().queue())
-                                .anyMatch(quotas()::hasPlanned);
-        List<RunningGang> borrowers =
-                borrowing.stream()
-                        .flatMap(Collection::stream)
-                        .filter(this::mayStop)
-                        .filter(one -> !(quickerSoon && Tenants.takesLongToStop(one.job().spec())))
-                        .sorted(GangOrder.FIRST_TO_GIVE)
-                        .toList();
+        List<RunningGang> all = byNode.merged(borrowing);
+        List<RunningGang> borrowers = new ArrayList<>(all.size());
+        boolean anySlow = false;
+        for (RunningGang one : all) {
+            if (mayStop(one)) {
+                borrowers.add(one);
+                anySlow |= Tenants.takesLongToStop(one.job().spec());
+            }
+        }
+        if (anySlow
+                && (all.stream().anyMatch(this::mayStopSoon)
+                        || borrowing.keySet().stream().anyMatch(quotas()::hasPlanned))) {
+            borrowers.removeIf(one -> Tenants.takesLongToStop(one.job().spec()));
+        }
         if (borrowers.size() == reclaimable.size()) {
             return false;
         }
@@ -236,11 +240,11 @@ final class Rivalry {
         for (String queue : running.tenants().queues()) {
             Collection<RunningGang> gangs = running.ofQueue(queue);
             if (!gangs.isEmpty() && quotas().yields(queue, wanted.spec())) {
-                borrowing.add(gangs);
+                borrowing.put(queue, gangs);
             }
         }
         return quotas().reclaimable(
-                        borrowing,
+                        List.copyOf(borrowing.values()),
                         gang -> mayStop(gang) && !Tenants.takesLongToStop(gang.job().spec()),
                         wanted.spec());
     }
