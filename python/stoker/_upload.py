@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import math
 import os
 import stat
 import tempfile
@@ -95,7 +96,7 @@ def check(paths: list[Path]) -> tuple[int, list[str]]:
 
 
 def _size(size: int) -> str:
-    return f"{size >> 20} MiB" if size < 1 << 30 else f"{size / (1 << 30):.1f} GiB"
+    return f"{math.ceil(size / (1 << 20))} MiB" if size < 1 << 30 else f"{size / (1 << 30):.1f} GiB"
 
 
 def _state(paths: list[Path]) -> _State | None:

@@ -17,6 +17,10 @@ public final class WaitHeaders {
     public static final String START = "start";
     public static final String ATTEMPT = "attempt=";
 
+    /// After a goal: the wait also ends once the job has been pending for a second with another
+    /// reason than the code that follows.
+    public static final String OR_REASON = ";reason=";
+
     /// A longer wait is cut to this, which is below the timeouts of relays and common proxies.
     public static final long MAX_MILLIS = 25_000;
 

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Session;
@@ -14,10 +15,15 @@ public final class WaitNotes {
     private String seen = "";
     private long seenAtNanos;
     private String told = "";
-    private boolean settled;
+    private boolean settled = true;
 
     public WaitNotes(Session session) {
         this.session = session;
+    }
+
+    /// {@return a goal of [WaitHeaders#FOR] that a reason which is not yet printed also meets}
+    public String orNewReason(String goal) {
+        return goal + WaitHeaders.OR_REASON + told;
     }
 
     /// {@return how long the next request may be held}
@@ -31,7 +37,8 @@ public final class WaitNotes {
             seen = "";
             settled = true;
         } else if (status.reason().code().equals("NotEvaluated")) {
-            settled = status.waitSeconds() > 10;
+            // A wait for an array's logs does not end with a reason.
+            settled = status.tasks() == null || status.waitSeconds() > 10;
         } else {
             Job.ArrayTask task = job.metadata().task();
             // Between two of its tasks, an array is pending for a moment.

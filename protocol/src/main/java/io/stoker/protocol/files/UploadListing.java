@@ -115,7 +115,7 @@ final class UploadListing {
 
     private static String size(long bytes) {
         return bytes < 1 << 30
-                ? (bytes >> 20) + " MiB"
+                ? Math.ceilDiv(bytes, 1 << 20) + " MiB"
                 : String.format(Locale.ROOT, "%.1f GiB", bytes / (double) (1 << 30));
     }
 

@@ -34,7 +34,7 @@ public final class JobWatch {
 
     /// {@return the exit code for the job's end, once it has ended}
     public int waitFor(String id) throws IOException {
-        return explainedExitCode(awaitEnd(id));
+        return exitCode(awaitEnd(id));
     }
 
     /// The same as [#exitCode(Job)] for a job whose log was not shown.
@@ -68,7 +68,11 @@ public final class JobWatch {
         var notes = new WaitNotes(session);
         while (true) {
             Job job =
-                    reconnect.read(() -> client.jobs().await(id, goal, notes.maxMillis())).value();
+                    reconnect
+                            .read(() ->
+                                    client.jobs()
+                                            .await(id, notes.orNewReason(goal), notes.maxMillis()))
+                            .value();
             if (ended(job) || farEnough.test(job)) {
                 return job;
             }

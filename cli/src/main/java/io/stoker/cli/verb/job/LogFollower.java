@@ -117,12 +117,10 @@ final class LogFollower {
     }
 
     private Job awaitAttempt(String id, long number, long millis) {
-        String goal = WaitHeaders.ATTEMPT + number;
+        String goal = notes.orNewReason(WaitHeaders.ATTEMPT + number);
         long held = Math.min(millis, notes.maxMillis());
         Job job = reconnect.read(() -> client.jobs().await(id, goal, held)).value();
-        if (job.status().state().equals("PENDING")) {
-            notes.note(job);
-        }
+        notes.note(job);
         return job;
     }
 

@@ -166,10 +166,9 @@ public final class SubmitVerb extends NamedVerb {
         if (arguments.has("-f")) {
             return new LogFollower(client, session).followNew(id, LineChoice.ALL);
         }
+        var watch = new JobWatch(client, session);
         int code =
-                arguments.has("-W") || manner.waits()
-                        ? new JobWatch(client, session).waitFor(id)
-                        : ExitCode.OK;
+                waits || manner.waits() ? watch.explainedExitCode(watch.awaitEnd(id)) : ExitCode.OK;
         if (arguments.has("-W")
                 && code == ExitCode.OK
                 && format.forPeople()

@@ -3,6 +3,7 @@ package io.stoker.server.api.job;
 import io.stoker.api.WaitHeaders;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.model.PendingReason;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
@@ -17,6 +18,8 @@ import java.util.function.Predicate;
 /// The wait of one request for the job in its path, as [WaitHeaders] describes it. Without the
 /// header, or while too many requests wait, it is over from the start.
 public final class JobWait implements AutoCloseable {
+    private static final long REASON_MILLIS = 1_000;
+
     private final Request request;
     private final Views views;
     private final long jobId;
@@ -64,12 +67,40 @@ public final class JobWait implements AutoCloseable {
 
     /// {@return the job once it has reached what the request waits for, or the wait is over}
     public JobImage reached() {
-        Predicate<JobImage> goal = goal(request.header(WaitHeaders.FOR).orElse(WaitHeaders.END));
+        String[] asked =
+                request.header(WaitHeaders.FOR)
+                        .orElse(WaitHeaders.END)
+                        .split(WaitHeaders.OR_REASON, 2);
+        Predicate<JobImage> goal = goal(asked[0]);
         JobImage job = job();
-        while (!job.state().terminal() && !goal.test(job) && await(Long.MAX_VALUE)) {
+        String reason = "";
+        long sinceNanos = 0;
+        while (!job.state().terminal() && !goal.test(job)) {
+            // No event says that a reason has changed.
+            boolean watches = asked.length == 2 && job.state() == JobState.PENDING;
+            String now = watches ? newReason(job, asked[1]) : "";
+            if (!now.equals(reason)) {
+                reason = now;
+                sinceNanos = System.nanoTime();
+            }
+            boolean lasts =
+                    !reason.isEmpty()
+                            && System.nanoTime() - sinceNanos >= REASON_MILLIS * 1_000_000;
+            if (lasts || !await(watches ? REASON_MILLIS : Long.MAX_VALUE)) {
+                break;
+            }
             job = job();
         }
         return job;
+    }
+
+    /// {@return empty for a known reason} An array is pending for a moment between two tasks, so
+    /// the text changes with each task.
+    private String newReason(JobImage job, String known) {
+        PendingReason reason = Reasons.of(views, job);
+        return reason instanceof PendingReason.NotEvaluated || reason.code().equals(known)
+                ? ""
+                : reason.code() + job.tasks().map(tasks -> tasks.left().size()).orElse(0);
     }
 
     /// An array has no attempts, and no event says that it runs.
