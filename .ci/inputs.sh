@@ -47,7 +47,7 @@ list_inputs() {
   list_files "tests/system/$suite.sh" tests/system/{lib.sh,test-host}
   read -r -a paths <<<"$(header "$suite" only | sed -n "s/^$name //p" | paste -sd' ')"
   if ((${#paths[@]} == 0)); then
-    list_files . ':!docs' ':(exclude,glob)*.md' ':!bench/RESULTS.md' ':!*/src/test/java/*' \
+    list_files . ':!docs' ':(exclude,glob)*.md' ':(exclude,glob)bench/*.md' ':!*/src/test/java/*' \
       ':(exclude,glob)tests/system/*.sh' ':!.github' ':!.ci/lint*'
     read -r -a paths <<<"${named_pages[*]} $(header "$suite" reads | paste -sd' ')"
   fi

@@ -46,7 +46,7 @@ ln -s "builds/$id" "$tree/current"
 cp stoker deploy/{slurm-commands,pam-adopt}.sh "$tree/bin/"
 cp -R deploy/{systemd,config,prometheus,grafana} "$tree/"
 # The manual, and the files that it links to.
-tar -cf - --exclude=target LICENSE ./*.md docs bench/RESULTS.md deploy/helm examples | tar -xf - -C "$tree"
+tar -cf - --exclude=target LICENSE ./*.md docs bench/*.md deploy/helm examples | tar -xf - -C "$tree"
 echo "Agents load every jar in this folder when they start: see examples/custom-executor." >"$tree/plugins/README"
 chmod -R u+w,go-w,a+rX "$tree"
 

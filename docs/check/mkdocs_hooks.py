@@ -19,7 +19,7 @@ IMAGES = {".png", ".svg"}
 SEARCH_WEIGHTS = {
     "project/": 0.05,
     "develop/": 0.05,
-    "operate/upgrade.md": 0.3,
+    "operate/upgrade": 0.3,
     "reference/http-api.md": 0.1,
     "reference/": 0.3,
 }

@@ -101,7 +101,7 @@ upgrade_from() {
   local previous=$builds/$1/stoker lease="" completed held name
   section "upgrade from $1"
   stoker=$previous
-  # 0.1.0 stops its workers when a restart outlasts the lease: docs/operate/upgrade.md.
+  # 0.1.0 stops its workers when a restart outlasts the lease: docs/operate/upgrade-from-010.md.
   [[ $1 != "$first_release" ]] || lease=5m
   STOKER_LEASE=$lease new_cluster "$1"
   start_cluster
