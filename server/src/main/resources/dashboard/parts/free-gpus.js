@@ -1,5 +1,5 @@
 import { get } from '../core/api.js';
-import { count, gpusOfMilli, plural } from '../core/format.js';
+import { count, plural } from '../core/format.js';
 import { Fresh, Part, html, nothing } from '../core/part.js';
 import { seesAll } from '../core/roles.js';
 import { link } from '../core/router.js';
@@ -29,7 +29,7 @@ function typeRow({ type, realm, total, free, allocated, reserved, freeOnOwnedNod
   if (freeOnOwnedNodes) words.push(`${count(freeOnOwnedNodes)} of the free on owned nodes`);
   return html`<li data-type=${type}>
     <p><span class="name">${type}</span> <b>${free ? count(free) : 'none'} free</b>${nodeCount > 1 ? `, at most ${mostOnOneNode} on one node` : ''}
-      ${realmMark(realm)}</p>
+      ${realm === 'simulated' ? realmMark(realm) : nothing}</p>
     <div><div class="split" aria-hidden="true">${[...taken, /** @type {const} */ ([free, 'free', 'good'])].map(
       ([number, , tone]) => html`<i data-tone=${tone} .style=${`--w:${(number * 100) / total}%`}></i>`,
     )}</div><small class="muted">${words.join(', ')}</small></div>
@@ -53,7 +53,7 @@ class FreeGpus extends Part {
         holders.length
           ? html`<p class="row note" data-holders><span class="muted">${seesAll() ? 'Held by' : 'In your queues, held by'}</span>${holders.map(
               ({ user, gpuMilli }) =>
-                html`<a class="job-chip" href=${link('jobs', '', { user, state: 'active' })}>${user}: ${gpusOfMilli(gpuMilli)}</a>`,
+                html`<a class="job-chip" href=${link('jobs', '', { user, state: 'active' })}>${user}: ${count(gpuMilli / 1000)}</a>`,
             )}${others ? html`<span class="faint">and ${plural(others, 'more user')}</span>` : nothing}</p>`
           : nothing
       }</div></section>`;
