@@ -80,7 +80,7 @@ public final class NodeRoutes implements ResourceApi {
     @Override
     public List<Route> routes() {
         return List.of(
-                Route.get("/api/v1/nodes", TAG, "Nodes, by id", this::list)
+                Route.get("/api/v1/nodes", TAG, "Nodes", this::list)
                         .needs(AccessRole.VIEWER)
                         .paged()
                         .query(
