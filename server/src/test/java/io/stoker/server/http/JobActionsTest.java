@@ -290,7 +290,8 @@ class JobActionsTest {
                                 + "\"order\":\"\",\"place\":\"\",\"budgetDollars\":0.0,"
                                 + "\"dollarWindowSeconds\":0.0,\"maxMemoryMib\":0,"
                                 + "\"maxNetworkMbps\":0,\"maxStorageMib\":0,\"tier\":0,\"protected\":false,"
-                                + "\"idleGpusSeconds\":0.0,\"idleAction\":\"warn\",\"powerWatts\":0,\"noInherit\":\"none\"}");
+                                + "\"idleGpusSeconds\":0.0,\"idleAction\":\"warn\",\"powerWatts\":0,\"noInherit\":\"none\","
+                                + "\"owns\":\"none\"}");
     }
 
     @Test
