@@ -5,7 +5,7 @@ import { link } from '../core/router.js';
 
 /**
  * @typedef {{p10: string | null, p50: string | null, p90: string | null, basis: string, ageSeconds: number}} Start
- * @typedef {{job: number, owner: string, gpus: number, expectedRelease: string | null}} Blocker
+ * @typedef {{job: number, owner: string, gpus: number, expectedRelease: string | null, atLimit?: boolean}} Blocker
  * @typedef {{change: string, startsIn: string, who: string}} Remedy
  * @typedef {{estimate: Start | null, blockers?: Blocker[], whatWouldHelp?: Remedy[]}} Advice
  */
@@ -30,7 +30,7 @@ const blockerTable = (
   <thead><tr><th>Job</th><th>User</th><th class="num">GPUs</th><th>Expected to end</th></tr></thead>
   <tbody>${blockers.map(
     (one) => html`<tr><td><a class="quiet-link mono" href=${link('job', String(one.job))}>${one.job}</a></td>
-    <td class="clip">${one.owner}</td><td class="num">${one.gpus}</td><td>${fromNow(one.expectedRelease)}</td></tr>`,
+    <td class="clip">${one.owner}</td><td class="num">${one.gpus}</td><td>${fromNow(one.expectedRelease)}${one.atLimit ? ' at the latest' : ''}</td></tr>`,
   )}</tbody></table></div>`;
 
 /** @param {Remedy[]} remedies */

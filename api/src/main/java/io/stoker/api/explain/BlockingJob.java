@@ -11,9 +11,12 @@ public record BlockingJob(
         String owner,
         double gpus,
         @Timestamp @Nullable String expectedRelease,
-        @Doc("of an array's task, such as `12_7`") @Omitted @Nullable String task) {
+        @Doc("of an array's task, such as `12_7`") @Omitted @Nullable String task,
+        @Doc("true if `expectedRelease` is its time limit, so that it may end much earlier")
+                @Omitted
+                @Nullable Boolean atLimit) {
 
     public BlockingJob(long job, String owner, double gpus, @Nullable String expectedRelease) {
-        this(job, owner, gpus, expectedRelease, null);
+        this(job, owner, gpus, expectedRelease, null, null);
     }
 }

@@ -466,7 +466,7 @@ public enum PlantedBug {
             "paused-gateway-ignored",
             gives("control.service.Gateways", "heard", "showsOpenRequests", 0)),
     LARGE_JOBS_KEPT(
-            60,
+            120,
             "ended jobs stay whatever their size",
             "ended-jobs-unbounded",
             givesNothing("control.state.LargeJobs", "surplus", "surplus")),

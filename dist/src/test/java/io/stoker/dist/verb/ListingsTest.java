@@ -171,7 +171,7 @@ class ListingsTest {
     @Test
     void listsNodesWithTheirGpus() {
         server.on(
-                "GET /api/v1/nodes?limit=1000",
+                "GET /api/v1/nodes?sort=name&limit=1000",
                 """
                 {"metadata":{"continue":null,"total":1},"items":[{"metadata":{"id":0,"name":"n01"},
                  "spec":{"realm":"real","rack":"","gpus":[{"type":"H100","virtual":true}]},
@@ -191,7 +191,7 @@ class ListingsTest {
     @Test
     void listsGpusOfOneNode() {
         server.on(
-                "GET /api/v1/gpus?node=n01&limit=1000",
+                "GET /api/v1/gpus?node=n01&sort=name&limit=1000",
                 """
                 {"metadata":{},"items":[{"node":"n01","index":0,"type":"H100","virtual":false,"state":"allocated",
                  "memoryMib":81920,"telemetry":{"utilizationRatio":0.41,"memoryUsedBytes":1073741824,

@@ -91,6 +91,21 @@ class AnswersApiTest {
     }
 
     @Test
+    void gpusOnOwnNodesAreNotBorrowedAndALimitIsNoExpectedEnd() {
+        door.send(root, "PUT", "/api/v1/queues/robotics", "{\"owns\":\"n10\"}");
+        String job =
+                "{\"run\":\"x\",\"gpus\":4,\"queue\":\"robotics\",\"time\":{\"limit\":\"6h\"}}";
+        run(ada, job);
+
+        JsonNode status = door.get(ada, "/api/v1/queues/robotics").json().get("status");
+        JsonNode estimate = door.send(ada, "POST", "/api/v1/estimates", job).json();
+
+        assertThat(status.get("heldGpuMilli").asInt()).isEqualTo(4_000);
+        assertThat(status.get("borrowedGpuMilli").asInt()).isZero();
+        assertThat(estimate.at("/blockers/0/atLimit").asBoolean()).isTrue();
+    }
+
+    @Test
     void nodesAndGpusAreListedByName() {
         cluster.join("n2", Realm.REAL, 1);
         cluster.join("m", Realm.REAL, 1);
@@ -99,6 +114,8 @@ class AnswersApiTest {
                 .containsExactly("m", "n2", "n10");
         assertThat(door.get(ada, "/api/v1/gpus?sort=name").json().findValuesAsText("node"))
                 .startsWith("m", "n2", "n10");
+        assertThat(door.get(ada, "/api/v1/nodes").json().findValuesAsText("name"))
+                .containsExactly("n10", "n2", "m");
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
-import io.stoker.client.StokerClient;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +30,7 @@ final class GpusVerb extends NamedVerb {
                     "gpus",
                     "",
                     List.of(),
-                    StokerClient::gpus,
+                    (client, filters, max) -> client.gpus(filters.with("sort", "name"), max),
                     NodeLists::gpuColumns,
                     ListVerb.Filter.NODES,
                     ListVerb.Filter.REALM);

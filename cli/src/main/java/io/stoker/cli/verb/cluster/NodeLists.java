@@ -31,7 +31,7 @@ public final class NodeLists {
                         "stoker nodes -o wide",
                         "stoker nodes -o name",
                         "stoker nodes --cluster all"),
-                (client, filters, max) -> client.nodes().list(filters, max),
+                (client, filters, max) -> client.nodes().list(filters.with("sort", "name"), max),
                 NodeLists::nodeColumns,
                 ListVerb.Filter.NODE_STATE,
                 ListVerb.Filter.REALM,

@@ -84,12 +84,16 @@ final class OutlookText {
         if (blocker.gpus() == 0 && release == null) {
             return who + " has not finished";
         }
+        String until =
+                Boolean.TRUE.equals(blocker.atLimit())
+                        ? " until %s at the latest"
+                        : " until about %s";
         return "%s holds %s%s"
                 .formatted(
                         who,
                         Cells.gpus(blocker.gpus()),
                         release == null
                                 ? ", end time unknown"
-                                : " until about " + Cells.time(release));
+                                : until.formatted(Cells.time(release)));
     }
 }

@@ -5,11 +5,13 @@ import io.stoker.api.explain.EvaluatedNodes;
 import io.stoker.api.explain.Remedy;
 import io.stoker.api.explain.WaitReason;
 import io.stoker.control.advice.Advice;
+import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.List;
+import java.util.Optional;
 
 /// What trying a job on a fork of the state found out, as JSON.
 final class AdviceShape {
@@ -24,12 +26,17 @@ final class AdviceShape {
     }
 
     private static BlockingJob blocker(Advice.Blocker job, Views views) {
+        Optional<JobImage> image = views.anyJob(job.jobId());
+        boolean atLimit =
+                job.expectedReleaseAt() != 0
+                        && image.filter(one -> one.spec().time().expectedMillis() == 0).isPresent();
         return new BlockingJob(
                 job.jobId(),
                 job.user(),
                 job.gpuMilli() / 1000.0,
                 Json.time(job.expectedReleaseAt()),
-                views.anyJob(job.jobId()).map(JobShape::taskName).orElse(null));
+                image.map(JobShape::taskName).orElse(null),
+                atLimit ? true : null);
     }
 
     static List<Remedy> remedies(Advice advice) {

@@ -88,7 +88,7 @@ public final class NodeRoutes implements ResourceApi {
                                 "string",
                                 "up, suspect, lost, drained, draining or suspended, separated by commas; suspended nodes are listed only on request")
                         .query("realm", "string", "real or simulated")
-                        .query("sort", "string", "name (default) or id")
+                        .query("sort", "string", "id (default) or name")
                         .lists(Node.class),
                 Route.get("/api/v1/nodes/{id}", TAG, "One node, by number or name", this::one)
                         .needs(AccessRole.VIEWER)
@@ -168,7 +168,7 @@ public final class NodeRoutes implements ResourceApi {
                         .query("type", "string", "GPU types separated by commas")
                         .query("node", "string", "nodes' numbers or names, separated by commas")
                         .query("realm", "string", "real or simulated")
-                        .query("sort", "string", "of the nodes: name (default) or id")
+                        .query("sort", "string", "of the nodes: id (default) or name")
                         .lists(Gpu.class),
                 Route.get(
                                 "/api/v1/free-gpus",
@@ -316,7 +316,7 @@ public final class NodeRoutes implements ResourceApi {
     }
 
     private static Comparator<NodeImage> order(Request.Query query) {
-        String sort = query.value("sort").orElse("name");
+        String sort = query.value("sort").orElse("id");
         return switch (sort) {
             case "id" -> Comparator.comparingInt(NodeImage::id);
             case "name" -> NodeNames.ORDER;

@@ -7,6 +7,7 @@ import io.stoker.api.policy.InheritedValue;
 import io.stoker.api.policy.Queue;
 import io.stoker.api.policy.QueueChange;
 import io.stoker.model.AccessRole;
+import io.stoker.model.AttemptImage;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -17,6 +18,7 @@ import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.SettingRow;
+import io.stoker.model.WorkerImage;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.api.job.JobShape;
@@ -40,6 +42,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.SettingText;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -264,9 +267,15 @@ public final class QueueRoutes implements ResourceApi {
         return values;
     }
 
-    /// {@return what a queue and those below it hold beyond their quotas}
+    /// {@return what a queue and those below it hold beyond their quotas} Nobody can reclaim what
+    /// they hold on their own nodes.
     private long borrowed(QueueSpec queue, Map<String, Load> loads) {
-        return Math.max(0, heldWithin(queue.name(), loads) - quotaWithin(queue.name()));
+        long own = 0;
+        for (Map.Entry<String, Load> load : loads.entrySet()) {
+            own += within(load.getKey(), queue.name()) ? load.getValue().ownGpuMilli : 0;
+        }
+        long entitled = Math.max(own, quotaWithin(queue.name()));
+        return Math.max(0, heldWithin(queue.name(), loads) - entitled);
     }
 
     private static long heldWithin(String path, Map<String, Load> loads) {
@@ -296,18 +305,23 @@ public final class QueueRoutes implements ResourceApi {
         private int finished;
         private int held;
         private long heldGpuMilli;
+        private long ownGpuMilli;
         private long pendingGpuMilli;
         private long oldestQueuedAt = Long.MAX_VALUE;
 
         static Map<String, Load> byQueue(Views views) {
             Map<String, Load> loads = new LinkedHashMap<>();
+            Map<Integer, String> owners = new HashMap<>();
+            views.nodeOwners()
+                    .forEach((name, queue) ->
+                            views.nodeByName(name).ifPresent(node -> owners.put(node.id(), queue)));
             for (JobImage job : views.jobs()) {
-                loads.computeIfAbsent(job.spec().queue(), ignored -> new Load()).add(job);
+                loads.computeIfAbsent(job.spec().queue(), ignored -> new Load()).add(job, owners);
             }
             return loads;
         }
 
-        private void add(JobImage job) {
+        private void add(JobImage job, Map<Integer, String> owners) {
             int waiting = job.waitingCount();
             if (waiting > 0) {
                 pending += waiting;
@@ -323,15 +337,15 @@ public final class QueueRoutes implements ResourceApi {
             } else {
                 finished++;
             }
-            JobShape.newest(job)
-                    .ifPresent(attempt ->
-                            attempt.workers()
-                                    .forEach(worker -> {
-                                        heldGpuMilli +=
-                                                worker.holding()
-                                                        ? worker.allocation().gpuMilli()
-                                                        : 0;
-                                    }));
+            for (WorkerImage worker :
+                    JobShape.newest(job).map(AttemptImage::workers).orElse(List.of())) {
+                if (worker.holding()) {
+                    int milli = worker.allocation().gpuMilli();
+                    String owner = owners.get(worker.allocation().nodeId());
+                    heldGpuMilli += milli;
+                    ownGpuMilli += owner != null && within(job.spec().queue(), owner) ? milli : 0;
+                }
+            }
         }
     }
 }
