@@ -189,10 +189,7 @@ class EveryFileDamagedTest {
             three.stop("c");
             Files.move(c, directory.resolve("away"));
             JournalMember who = three.get("c").who();
-            three.open(
-                    who,
-                    Optional.of(
-                            three.leader().journal().membership().admit(who, Optional.empty())));
+            three.open(who, Optional.of(three.admitOnceGone(who)));
             three.awaitJobs(6, "a", "b", "c");
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalConfig;
-import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.raft.storage.Seat;
@@ -68,21 +67,12 @@ class LaggardTest {
             cluster.stop("b");
             delete(directory.resolve("b"));
             JournalMember who = cluster.get("b").who();
-            Membership leader = cluster.leader().journal().membership();
-            Admission admission =
-                    SeveralMembers.await(() -> {
-                        try {
-                            return Optional.of(leader.admit(who, Optional.empty()));
-                        } catch (JournalException stillTakenForAlive) {
-                            assertThat(stillTakenForAlive).hasMessageContaining("is alive");
-                            return Optional.empty();
-                        }
-                    });
+            Admission admission = cluster.admitOnceGone(who);
             SeveralMembers.Member anew = cluster.open(who, Optional.of(admission));
             anew.journal().joined().get(60, TimeUnit.SECONDS);
             append(cluster, 5_001, 5_100);
             cluster.awaitJobs(5_100, "a", "b", "c");
-            assertThat(leader.status().members()).hasSize(3);
+            assertThat(cluster.leader().journal().membership().status().members()).hasSize(3);
         }
     }
 

@@ -115,6 +115,19 @@ final class SeveralMembers implements AutoCloseable {
         RatisJournalTest.append(leader().journal(), from, to);
     }
 
+    /// Admits a member that has lost its directory, once the leader no longer counts it as alive.
+    Admission admitOnceGone(JournalMember who) throws Exception {
+        Membership leader = leader().journal().membership();
+        return await(() -> {
+            try {
+                return Optional.of(leader.admit(who, Optional.empty()));
+            } catch (JournalException stillTakenForAlive) {
+                assertThat(stillTakenForAlive).hasMessageContaining("is alive");
+                return Optional.empty();
+            }
+        });
+    }
+
     static <T> T await(Callable<Optional<T>> wanted) throws Exception {
         return TestWaits.await().until(wanted, Optional::isPresent).orElseThrow();
     }
