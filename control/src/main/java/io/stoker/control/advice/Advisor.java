@@ -13,6 +13,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
+import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
 import io.stoker.model.StateImage;
 import io.stoker.scheduler.CyclePlan;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Tries jobs on a fork of the state: the shipped planner plans the whole queue with the job as it
 /// is and with one thing changed at a time. What it says would help has been seen to help.
@@ -99,6 +101,15 @@ public final class Advisor {
     /// {@return where a waiting job stands, and what its priority is made of}
     public Optional<Standing> standing(long jobId) {
         return Standing.of(fork.scheduling(), fork.policy(), jobId, now);
+    }
+
+    /// {@return the ids of the waiting jobs in the order of their [#standing], realm after realm}
+    public List<Long> line() {
+        return Stream.of(Realm.values())
+                .flatMap(realm ->
+                        Standing.line(fork.scheduling(), fork.policy(), realm, now).stream())
+                .map(PendingJob::jobId)
+                .toList();
     }
 
     /// {@return what would happen to a job that is not submitted yet}

@@ -101,11 +101,95 @@ class AnswersIT {
         assertThat(ran.err()).contains("(b) is not needed", "workflow ok completed");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--wait", "--follow"})
+    void makesAScheduleAndWarnsThatThereIsNothingToWaitFor(String flag) throws IOException {
+        Shell.Ran ran = submit("{name: daily, schedule: '0 3 * * *', run: 'true'}", flag);
+
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(ran.out()).startsWith("Scheduled daily.");
+        assertThat(ran.err()).contains("warning: ", "nothing to wait for");
+        assertThat(run("schedule delete daily").code()).isZero();
+    }
+
     @Test
-    void refusesToWaitForASchedule() throws IOException {
-        assertThat(submit("{name: daily, schedule: '0 3 * * *', run: 'true'}", "--wait").code())
-                .isEqualTo(ExitCode.USAGE);
-        assertThat(run("schedule list").out()).doesNotContain("daily");
+    void scaleAndRollbackWaitUntilTheReplicasAreReady() throws IOException {
+        Path gate = Files.createFile(folder.resolve("gate"));
+        String file =
+                """
+                kind: Service
+                name: gated
+                gpus: 0
+                cpus: 0.1
+                env: {VERSION: "%s"}
+                workdir: %s
+                run: 'until [ -e gate ]; do sleep 0.1; done; exec python3 -m http.server -b $STOKER_HOST $PORT'
+                readiness: {http: /, period: 200ms}
+                rollout: {minReady: 0s}
+                """;
+        assertThat(submit(file.formatted(1, folder), "--wait").code()).isZero();
+        assertThat(submit(file.formatted(2, folder), "--wait").code()).isZero();
+
+        for (String line :
+                List.of("service rollback gated --wait", "service scale gated 2 --wait")) {
+            Files.delete(gate);
+            Shell.Running waiting = shell().start(line.split(" "));
+            TestWaits.await().until(() -> waiting.err().toString().contains("replicas ready"));
+            assertThat(waiting.end()).as(line).isNotDone();
+
+            Files.createFile(gate);
+
+            assertThat(waiting.end().join().code()).as(line).isZero();
+            assertThat(run("service gated").out()).as(line).contains("gated: READY");
+        }
+        assertThat(run("service gated").out()).contains("2 of 2 replicas ready, revision 1");
+        assertThat(run("service delete gated").code()).isZero();
+    }
+
+    @Test
+    void usageOfMineLeavesOutOtherUsers() throws IOException {
+        for (String user : List.of("carol", "dave")) {
+            String file = "{user: %s, gpus: 1, run: sleep 0.1}".formatted(user);
+            assertThat(submit(file, "--wait").code()).isZero();
+        }
+        assertThat(submit("{gpus: 1, run: sleep 0.1}", "--wait").code()).isZero();
+        String me =
+                run("jobs -a --mine -o json")
+                        .out()
+                        .replaceFirst("(?s).*?\"user\": \"(.*?)\".*", "$1");
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThat(run("usage -o csv").out())
+                                .contains("\ncarol,", "\ndave,", "\n" + me + ","));
+
+        assertThat(run("usage --mine -o csv").out()).hasLineCount(2).contains("\n" + me + ",");
+    }
+
+    @Test
+    void countsTheGpusOfEachUser() throws IOException {
+        String ada = submit("{user: ada, gpus: 0.5, array: 0-0, run: sleep 600}");
+        String bob = submit("{user: bob, workers: 2, gpus: 1, run: sleep 600}");
+
+        await("gpus --by-user -o csv", "user,gpus,jobs\nbob,2,1\nada,0.5,1\n");
+        assertThat(run("gpus --by-user -o json").out()).contains("\"heldGpuMilli\": 2000");
+        assertThat(run("gpus --by-user --free").code()).isEqualTo(ExitCode.USAGE);
+        run("cancel " + ada + " " + bob);
+    }
+
+    @Test
+    void listsWaitingJobsInTheSchedulersOrder() throws IOException {
+        submit("{name: full, workers: 2, gpus: 2, run: sleep 600}");
+        await("job full", "RUNNING");
+        String held = submit("{gpus: 1, priority: high, held: true, run: 'true'}");
+        String low = submit("{name: last, gpus: 1, priority: low, run: 'true'}");
+        String array = submit("{gpus: 1, array: 0-4, run: 'true'}");
+        String high = submit("{gpus: 1, priority: high, run: 'true'}");
+
+        assertThat(run("jobs --next -o name").out().replace("job/", "").lines())
+                .containsExactly(high, array, low, held);
+        assertThat(run("why " + high).out()).contains("position 1 in its queue");
+        assertThat(run("jobs --next --grep last -o name").out()).isEqualTo("job/" + low + "\n");
+        assertThat(run("jobs --next --state RUNNING").code()).isEqualTo(ExitCode.USAGE);
     }
 
     @ParameterizedTest

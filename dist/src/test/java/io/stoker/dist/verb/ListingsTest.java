@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ListingsTest {
     private static final String ACTIVE =
@@ -204,6 +206,22 @@ class ListingsTest {
                         NODE  GPU  TYPE  STATE      UTIL         MEM  TEMP  POWER  XID  JOB
                         n01     0  H100  allocated   41%  1GiB/80GiB   63C   420W   79  12 hello
                         """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"submitter,true", "admin,false"})
+    void saysWhenTheListOfUsersHasOnlyTheCaller(String role, boolean noted) {
+        server.on(
+                "GET /api/v1/users?limit=1000",
+                """
+                {"metadata":{},"items":[{"name":"ada","role":"%s","queues":[],"groups":[]}]}\
+                """
+                        .formatted(role));
+
+        Shell.Ran ran = shell.run("users");
+
+        assertThat(ran.out()).contains("ada");
+        assertThat(ran.err().contains("gpus --by-user")).isEqualTo(noted);
     }
 
     @Test

@@ -61,13 +61,14 @@ public record Standing(
         }
         PendingJob job = found.get();
         String name = job.spec().queue();
-        List<PendingJob> line = line(state, policy, job, now);
+        List<PendingJob> line = line(state, policy, job.spec().realm(), now);
         int overall = 0;
         int inQueue = 0;
         for (PendingJob other : line) {
             overall++;
             inQueue += other.spec().queue().equals(name) ? 1 : 0;
-            if (other.jobId() == jobId) {
+            // An array stands where its next task does.
+            if (other.jobId() == job.jobId()) {
                 break;
             }
         }
@@ -92,11 +93,11 @@ public record Standing(
     }
 
     /// {@return the jobs in the order in which they would start if every one fitted}
-    static List<PendingJob> line(SchedulerState state, PolicySpec policy, PendingJob of, long now) {
+    public static List<PendingJob> line(
+            SchedulerState state, PolicySpec policy, Realm realm, long now) {
         Line turns =
-                state.turns(policy, of.spec().realm(), now)
-                        .orElseGet(() -> new RankedLine(Optional.empty()));
-        List<Shape> shapes = state.pending().shapes(of.spec().realm());
+                state.turns(policy, realm, now).orElseGet(() -> new RankedLine(Optional.empty()));
+        List<Shape> shapes = state.pending().shapes(realm);
         shapes.forEach(turns::add);
         List<PendingJob> line = new ArrayList<>();
         for (Optional<Shape> next = turns.next(); next.isPresent(); next = turns.next()) {

@@ -31,6 +31,7 @@ import io.stoker.server.api.docs.DocsRoutes;
 import io.stoker.server.api.docs.StaticFiles;
 import io.stoker.server.api.explain.DecisionRoutes;
 import io.stoker.server.api.explain.EstimateRoutes;
+import io.stoker.server.api.explain.ForkTurns;
 import io.stoker.server.api.explain.WhatIfRoutes;
 import io.stoker.server.api.explain.WhatIfRunner;
 import io.stoker.server.api.gateway.GatewayHub;
@@ -192,7 +193,8 @@ public final class HttpFaces implements AutoCloseable {
         Asking asking = new Asking(guarded);
         EventShape events = new EventShape(guarded.views());
         var services = new ServiceRoutes(asking, gateways::hasGateway);
-        JobRoutes jobs = new JobRoutes(asking, events, uploadStore, services);
+        ForkTurns turns = new ForkTurns();
+        JobRoutes jobs = new JobRoutes(asking, events, uploadStore, services, turns);
 
         List<ResourceApi> kinds =
                 List.of(
@@ -201,7 +203,7 @@ public final class HttpFaces implements AutoCloseable {
                         new LogRoutes(guarded),
                         new TunnelRoutes(guarded, tokens::stillLetsIn),
                         uploads,
-                        new EstimateRoutes(guarded),
+                        new EstimateRoutes(guarded, turns),
                         new WhatIfRoutes(guarded, whatIf),
                         new DecisionRoutes(guarded.views()),
                         new WorkflowRoutes(asking),

@@ -8,6 +8,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.server.TestWaits;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,44 @@ class AnswersApiTest {
         assertThat(free(ben, "?maxNodes=1").get("nodes")).hasSize(1);
         assertThat(free(ben, "?node=n2,n10").get("free").asInt()).isEqualTo(6);
         assertThat(door.get(ben, "/api/v1/free-gpus?maxNodes=-1").status()).isEqualTo(400);
+    }
+
+    @Test
+    void theLineOfWaitingJobsHasPagesAndARunningArray() {
+        long array = door.submit(ada, "{\"run\":\"x\",\"gpus\":4,\"array\":\"0-3\"}");
+        cluster.untilRunning(array);
+        long low = door.submit(ben, "{\"run\":\"x\",\"gpus\":1,\"priority\":\"low\"}");
+        long turn = door.submit(ben, "{\"run\":\"x\",\"gpus\":1,\"priority\":\"high\"}");
+
+        String line = "/api/v1/jobs?sort=position&limit=2";
+        JsonNode first = door.get(ben, line).json();
+        JsonNode rest =
+                door.get(ben, line + "&continue=" + first.at("/metadata/continue").asText()).json();
+
+        assertThat(first.at("/items/0/metadata/id").asLong()).isEqualTo(turn);
+        assertThat(first.at("/items/1/metadata/id").asLong()).isEqualTo(array);
+        assertThat(rest.at("/items/0/metadata/id").asLong()).isEqualTo(low);
+        assertThat(rest.get("items")).hasSize(1);
+        assertThat(
+                        door.get(ada, "/api/v1/jobs/" + array + "/why")
+                                .json()
+                                .at("/position/queue")
+                                .asInt())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aBoundTokenSeesNeitherTheLineNorTheHoldersOfOtherQueues() {
+        door.send(root, "PUT", "/api/v1/queues/nlp", "{}");
+        String bound = door.let("nina", AccessRole.SUBMITTER, "nlp");
+        run(ada, "{\"run\":\"x\",\"gpus\":4}");
+        door.submit(ada, "{\"run\":\"x\",\"gpus\":4}");
+
+        for (String list : List.of("/api/v1/jobs?sort=position", "/api/v1/gpus")) {
+            assertThat(door.get(ben, list).json().findValuesAsText("user")).contains("ada");
+            assertThat(door.get(bound, list).json().get("items").findValuesAsText("user"))
+                    .doesNotContain("ada");
+        }
     }
 
     @Test

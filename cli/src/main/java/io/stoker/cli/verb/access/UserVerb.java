@@ -5,23 +5,29 @@ import static io.stoker.cli.output.Listing.Column.right;
 
 import io.stoker.api.access.ClusterUser;
 import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.EachName;
-import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Items;
+import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.client.Users;
 import io.stoker.model.reason.Plural;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker users` and `stoker user`.
 public final class UserVerb {
+
+    private static final int MAX_USERS = 1_000_000;
 
     private UserVerb() {}
 
@@ -73,13 +79,40 @@ public final class UserVerb {
     }
 
     public static Verb listVerb(String name) {
-        return new ListVerb<>(
+        return new NamedVerb(
                 name,
-                "List users, their queues and their use.",
-                List.of("stoker users", "stoker users -o wide"),
-                (client, filters, max) -> client.users().list(filters, max),
-                _ -> listing(),
-                ListVerb.Filter.NAMES);
+                Verb.Group.NODES,
+                "List users, their queues and their use. Only cluster operators see other users.",
+                List.of("stoker users", "stoker users -o wide")) {
+            @Override
+            public void declare(CommandSpec spec) {
+                Options.names(spec);
+                Options.text(spec, "TEXT", "Only items that contain this text.", "--grep");
+                Options.outputAndServer(spec);
+            }
+
+            @Override
+            public int run(Arguments arguments, Session session) {
+                return list(arguments, session);
+            }
+        };
+    }
+
+    private static int list(Arguments arguments, Session session) {
+        Query query = Query.NONE.with("q", arguments.textOrNull("--grep"));
+        Items<ClusterUser> users =
+                Servers.client(arguments, session).users().list(query, MAX_USERS);
+        listing().printNamed(arguments, session, users);
+        // A cluster's list has an administrator, so this one is only the caller's own row.
+        if (Listing.format(arguments).forPeople()
+                && !arguments.has("--grep")
+                && users.values().size() == 1
+                && !"admin".equals(users.values().getFirst().role())) {
+            session.out().flush();
+            session.say(
+                    "note: only cluster operators see other users here; `stoker gpus --by-user` shows who holds GPUs");
+        }
+        return ExitCode.OK;
     }
 
     private static Verb change(

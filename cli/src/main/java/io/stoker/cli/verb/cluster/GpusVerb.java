@@ -6,6 +6,7 @@ import static io.stoker.cli.output.Listing.Column.right;
 import io.stoker.api.node.FreeGpus;
 import io.stoker.api.node.Gpu;
 import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
@@ -16,14 +17,16 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
+import io.stoker.client.StokerClient;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// `stoker gpus`: each GPU, or the free ones by type.
+/// `stoker gpus`: each GPU, the free ones by type, or the held ones by user.
 final class GpusVerb extends NamedVerb {
     private static final int NODES_IN_TABLE = 8;
     private static final int ALL_NODES = 100_000;
+    private static final int MAX_GPUS = 1_000_000;
 
     private final ListVerb<Gpu> each =
             new ListVerb<>(
@@ -43,6 +46,7 @@ final class GpusVerb extends NamedVerb {
                 List.of(
                         "stoker gpus",
                         "stoker gpus --free",
+                        "stoker gpus --by-user",
                         "stoker gpus n01",
                         "stoker gpus -o csv"));
     }
@@ -50,24 +54,36 @@ final class GpusVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.flag(spec, "Count free GPUs by type, and name their nodes.", "--free");
+        Options.flag(spec, "Count the GPUs that each user holds now.", "--by-user");
         each.declare(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        if (!arguments.has("--free")) {
+        if (arguments.has("--free") && arguments.has("--by-user")) {
+            throw CliFailure.usage("expected --free or --by-user, found both");
+        }
+        if (!arguments.has("--free") && !arguments.has("--by-user")) {
             return each.run(arguments, session);
         }
         OutputFormat format = Listing.format(arguments);
         List<String> nodes = arguments.positionals();
-        int named = format == OutputFormat.TABLE ? NODES_IN_TABLE : ALL_NODES;
         Query query =
                 Query.NONE
                         .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
                         .with("realm", arguments.textOrNull("--realm"))
-                        .with("q", arguments.textOrNull("--grep"))
-                        .with("maxNodes", Integer.toString(named));
-        columns().print(session, format, Servers.client(arguments, session).freeGpus(query));
+                        .with("q", arguments.textOrNull("--grep"));
+        StokerClient client = Servers.client(arguments, session);
+        if (arguments.has("--by-user")) {
+            GpuHolders.print(session, format, client.gpus(query, MAX_GPUS).values());
+        } else {
+            int named = format == OutputFormat.TABLE ? NODES_IN_TABLE : ALL_NODES;
+            columns()
+                    .print(
+                            session,
+                            format,
+                            client.freeGpus(query.with("maxNodes", Integer.toString(named))));
+        }
         return ExitCode.OK;
     }
 

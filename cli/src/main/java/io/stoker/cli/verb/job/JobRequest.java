@@ -277,14 +277,6 @@ public record JobRequest(
                 JsonWriter.line(new Json.Obj(job)), origin, Optional.empty(), false, variables);
     }
 
-    boolean isSchedule() {
-        if (!body.contains("schedule")) {
-            return false;
-        }
-        Json file = new SubmittedFile(origin, body).json();
-        return !file.at("schedule").absent() || !file.at("spec.schedule").absent();
-    }
-
     /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}
     public String submit(StokerClient client, Session session) {
         return submit(new Destination(client), session);

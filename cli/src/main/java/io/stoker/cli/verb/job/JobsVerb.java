@@ -2,6 +2,7 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker jobs`: who runs, who waits.
@@ -33,7 +35,7 @@ public final class JobsVerb extends NamedVerb {
     private static final List<String> FILTERS =
             List.of(
                     "-a", "--state", "-q", "-u", "--mine", "--realm", "-l", "--grep", "--since",
-                    "--until");
+                    "--until", "--next");
 
     public JobsVerb() {
         super(
@@ -43,6 +45,7 @@ public final class JobsVerb extends NamedVerb {
                 List.of(
                         "stoker jobs",
                         "stoker jobs --mine",
+                        "stoker jobs --next --queue research/nlp",
                         "stoker jobs --cluster all",
                         "stoker jobs -a --queue research/nlp",
                         "stoker jobs --state FAILED,TIMED_OUT -o wide",
@@ -56,6 +59,10 @@ public final class JobsVerb extends NamedVerb {
         Options.text(spec, "QUEUE", "Only this queue.", "-q", "--queue");
         Options.text(spec, "USER", "Only jobs of this user.", "-u", "--user");
         Options.flag(spec, "Only your own jobs.", "--mine");
+        Options.flag(
+                spec,
+                "Only waiting jobs, in the order in which the scheduler tries them.",
+                "--next");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(
                 spec,
@@ -93,7 +100,7 @@ public final class JobsVerb extends NamedVerb {
                 .with("realm", arguments.textOrNull("--realm"))
                 .with("labelSelector", arguments.textOrNull("-l"))
                 .with("q", arguments.textOrNull("--grep"))
-                .with("sort", "metadata.id");
+                .with("sort", arguments.has("--next") ? "position" : "metadata.id");
     }
 
     private static List<String> states(Arguments arguments) {
@@ -139,6 +146,9 @@ public final class JobsVerb extends NamedVerb {
 
     @Override
     public int run(Arguments arguments, Session session) {
+        if (arguments.has("--next") && Stream.of("-a", "--state").anyMatch(arguments::has)) {
+            throw CliFailure.usage("--next lists only waiting jobs; leave out --all and --state");
+        }
         int most = arguments.whole("--limit", 1, 1_000_000).orElse(1_000L).intValue();
         OutputFormat asked = Listing.format(arguments);
         OutputFormat format =

@@ -105,10 +105,6 @@ public final class SubmitVerb extends NamedVerb {
         }
         OutputFormat format = Listing.format(arguments);
         boolean waits = arguments.has("-f") || arguments.has("-W");
-        if (waits && request.isSchedule()) {
-            throw CliFailure.usage(
-                    "--wait, --follow: a schedule has no job to wait for; leave the option out");
-        }
         Manner manner = request.script().map(SlurmScript.Job::manner).orElse(Manner.USUAL);
         request.script().ifPresent(script -> ScriptNotes.tell(script, request.origin(), session));
         Destination target =
@@ -121,7 +117,13 @@ public final class SubmitVerb extends NamedVerb {
         String key = arguments.text("--idempotency-key").orElseGet(ServerClient::newKey);
         Reply<? extends Record> reply = request.submit(target, dry, key, session);
         if (reply.value() instanceof Schedule schedule) {
-            return scheduled(arguments, session, schedule, reply);
+            printSchedule(arguments, session, schedule, reply);
+            if (waits) {
+                session.out().flush();
+                session.say(
+                        "warning: --wait, --follow: a schedule has no job yet, so there is nothing to wait for");
+            }
+            return ExitCode.OK;
         }
         if (reply.value() instanceof InferenceService service) {
             return ServiceVerb.submitted(arguments, session, service, reply);
@@ -212,7 +214,7 @@ public final class SubmitVerb extends NamedVerb {
         }
     }
 
-    private static int scheduled(
+    private static void printSchedule(
             Arguments arguments, Session session, Schedule schedule, Reply<?> reply) {
         String name = schedule.metadata().name();
         OutputFormat format = Listing.format(arguments);
@@ -231,8 +233,6 @@ public final class SubmitVerb extends NamedVerb {
                                             : "Replaced the schedule ";
             session.out().println(made + name + ". " + ScheduleVerb.nextTimes(schedule));
         }
-
-        return ExitCode.OK;
     }
 
     static JobRequest request(Arguments arguments, Session session) {

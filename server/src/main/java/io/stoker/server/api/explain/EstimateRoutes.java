@@ -46,9 +46,10 @@ public final class EstimateRoutes implements ResourceApi {
     private static final String TAG = "Estimates";
 
     private final Controller controller;
-    private final ForkTurns turns = new ForkTurns();
+    private final ForkTurns turns;
 
-    public EstimateRoutes(Controller controller) {
+    public EstimateRoutes(Controller controller, ForkTurns turns) {
+        this.turns = turns;
         this.controller = controller;
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// Lets requests that fork the state take turns: each has the brain's thread make an image, and
 /// holds a second state in memory. A user has one turn at a time, so that his burst waits behind
 /// itself. Safe for any thread.
-final class ForkTurns {
+public final class ForkTurns {
 
     private static final int AT_ONCE = 2;
     private static final int MOST_WAITING = 32;
@@ -32,7 +32,7 @@ final class ForkTurns {
     /// {@return what the work answers once it is this request's turn}
     ///
     /// @throws ProblemException when too many wait, or for too long
-    Reply take(Request request, Supplier<Reply> work) {
+    public Reply take(Request request, Supplier<Reply> work) {
         Semaphore own = lines.get(Math.floorMod(request.caller().user().hashCode(), LINES));
         return within(own, () -> within(all, work));
     }

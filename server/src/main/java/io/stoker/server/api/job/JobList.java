@@ -1,6 +1,7 @@
 package io.stoker.server.api.job;
 
 import io.stoker.api.job.Job;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.JobImage;
 import io.stoker.server.history.Gap;
 import io.stoker.server.history.HistoryReader;
@@ -15,6 +16,8 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.TimeRange;
 import io.stoker.server.view.Views;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Cuts pages out of the jobs. Only the jobs of the page are turned into JSON.
@@ -74,7 +78,7 @@ public final class JobList {
                     new Route.Parameter(
                             "sort",
                             "string",
-                            "such as -metadata.id (default) or status.waitSeconds"));
+                            "such as -metadata.id (default) or status.waitSeconds; on /api/v1/jobs, position lists only waiting jobs, in the scheduler's order"));
 
     private static final List<String> SORTABLE =
             List.of(
@@ -129,6 +133,34 @@ public final class JobList {
                             JobQuery.ALL,
                             Optional.of("older jobs are missing, because " + away.getMessage())));
         }
+    }
+
+    /// {@return a page of the waiting jobs in the scheduler's order} An array stands where its next
+    /// task does. Jobs that are not in line, such as held ones, come last.
+    ///
+    /// @param line ids of jobs and tasks, the next one first
+    Reply inLine(Request.Query query, List<Long> line) {
+        List<JobImage> all = views.jobs().stream().filter(JobShape::waits).toList();
+        Set<Long> recorded = all.stream().map(JobImage::id).collect(Collectors.toSet());
+        Map<Long, Integer> places = new HashMap<>();
+        line.forEach(
+                id -> places.putIfAbsent(recorded.contains(id) ? id : arrayOf(id), places.size()));
+        JobFilter filter = JobFilter.of(query, TimeRange.of(query, now), views);
+        List<JobImage> waiting =
+                all.stream()
+                        .filter(filter::wants)
+                        .sorted(
+                                Comparator.comparingInt((JobImage job) ->
+                                                places.getOrDefault(job.id(), Integer.MAX_VALUE))
+                                        .thenComparingLong(JobImage::id))
+                        .toList();
+        Listing listing = Listing.of(query);
+        return listing.page("JobList", views.index(), waiting, shape(listing)::apply);
+    }
+
+    /// A task that has never started has no record, and is listed as its array.
+    private long arrayOf(long id) {
+        return views.job(id).flatMap(job -> job.spec().task()).map(ArrayTask::arrayId).orElse(id);
     }
 
     private Reply page(Request.Query query, Source source) {

@@ -23,6 +23,7 @@ import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.stream.JobChanges;
 import io.stoker.api.stream.RemovedJob;
+import io.stoker.control.advice.Advisor;
 import io.stoker.model.AccessRole;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ClusterFeature;
@@ -35,6 +36,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.SaveReason;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.api.explain.ForkTurns;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
@@ -79,13 +81,16 @@ public final class JobRoutes implements ResourceApi {
     private final ServiceRoutes services;
     private final Controller controller;
     private final Views views;
+    private final ForkTurns turns;
     private final EventShape events;
 
     public JobRoutes(
             Asking asking,
             EventShape events,
             Optional<UploadStore> uploads,
-            ServiceRoutes services) {
+            ServiceRoutes services,
+            ForkTurns turns) {
+        this.turns = turns;
         this.services = services;
         this.requeues = new JobRequeues(asking, uploads);
         this.events = events;
@@ -296,7 +301,15 @@ public final class JobRoutes implements ResourceApi {
     }
 
     private Reply list(Request request) {
-        return new JobList(views, controller.now()).page(request.query());
+        return request.query().value("sort").filter("position"::equals).isPresent()
+                ? turns.take(request, () -> listInLine(request))
+                : new JobList(views, controller.now()).page(request.query());
+    }
+
+    private Reply listInLine(Request request) {
+        long now = controller.now();
+        List<Long> line = Advisor.over(Asking.await(controller.image()), now).line();
+        return new JobList(views, now).inLine(request.query(), line);
     }
 
     private Reply submit(Request request) {
