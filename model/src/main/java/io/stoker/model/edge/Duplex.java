@@ -24,6 +24,10 @@ public record Duplex(InputStream in, OutputStream out, Closeable connection)
             byte[] buffer = new byte[BUFFER_BYTES / 4];
             for (int count = self.in.read(buffer); count >= 0; count = in.read(buffer)) {
                 other.out.write(buffer, 0, count);
+                // A file's frames pass in one write each, and a terminal keeps the small buffer.
+                if (count == buffer.length && count < BUFFER_BYTES) {
+                    buffer = new byte[Frames.HEAD_BYTES + BUFFER_BYTES];
+                }
             }
         } catch (IOException ended) {
             // Both ends see the closed connection.

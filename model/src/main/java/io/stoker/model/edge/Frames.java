@@ -22,6 +22,8 @@ public final class Frames implements AutoCloseable {
 
     public static final int MAX_BYTES = 1 << 20;
 
+    static final int HEAD_BYTES = 5;
+
     private static final long PING_MILLIS = 5_000;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -29,6 +31,10 @@ public final class Frames implements AutoCloseable {
     private final DataInputStream in;
     private final ReentrantLock writing = new ReentrantLock();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /// Holds the frame that is being written, under [#writing].
+    private ByteBuffer outgoing = ByteBuffer.allocate(0);
+
     private volatile long readingSince;
     private volatile boolean reading;
 
@@ -113,15 +119,13 @@ public final class Frames implements AutoCloseable {
     }
 
     public void write(Type type, byte[] bytes, int length) throws IOException {
-        byte[] frame =
-                ByteBuffer.allocate(5 + length)
-                        .put((byte) type.ordinal())
-                        .putInt(length)
-                        .put(bytes, 0, length)
-                        .array();
         writing.lock();
         try {
-            wire.out().write(frame);
+            if (outgoing.capacity() < HEAD_BYTES + length) {
+                outgoing = ByteBuffer.allocate(HEAD_BYTES + length);
+            }
+            outgoing.clear().put((byte) type.ordinal()).putInt(length).put(bytes, 0, length);
+            wire.out().write(outgoing.array(), 0, outgoing.position());
         } catch (IOException broken) {
             close();
             throw broken;

@@ -3,7 +3,9 @@ package io.stoker.protocol.files;
 import io.stoker.model.edge.Frames;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.Random;
 
 /// Cuts a stream where a rolling hash of its last 64 bytes has a rare value, so that an insertion
@@ -17,7 +19,12 @@ public final class ChunkOutput extends OutputStream {
     private static final long[] GEAR = new Random(1).longs(256).toArray();
 
     private final ChunkSender sender;
-    private final byte[] buffer = new byte[Frames.MAX_BYTES];
+
+    /// The buffers of earlier chunks, oldest first. New ones would outlive collections, and the
+    /// heap would grow with the upload.
+    private final Queue<byte[]> used = new ArrayDeque<>();
+
+    private byte[] buffer = new byte[Frames.MAX_BYTES];
     private int filled;
     private long hash;
     private long total;
@@ -55,8 +62,10 @@ public final class ChunkOutput extends OutputStream {
     }
 
     private void cut() throws IOException {
-        byte[] chunk = Arrays.copyOf(buffer, filled);
+        ByteBuffer chunk = ByteBuffer.wrap(buffer, 0, filled);
         sender.add(UploadStore.hash(chunk), () -> chunk);
+        used.add(buffer);
+        buffer = used.size() > ChunkSender.MAX_HELD ? used.remove() : new byte[Frames.MAX_BYTES];
         filled = 0;
         hash = 0;
     }

@@ -27,18 +27,23 @@ public final class ChunkSender {
     static final int BATCH = 16;
     static final int HASH_BYTES = 32;
 
+    /// After [#add], at most so many of the newest chunks are still needed: the batch that is being
+    /// sent, and the next, which is not full.
+    static final int MAX_HELD = 2 * BATCH - 1;
+
     private final Frames frames;
     private final List<Chunk> batch = new ArrayList<>();
     private final StringBuilder allHashes = new StringBuilder();
     private Future<Long> sentBytes = CompletableFuture.completedFuture(0L);
 
-    private record Chunk(String hash, FileRights.Call<byte[]> bytes) {}
+    private record Chunk(String hash, FileRights.Call<ByteBuffer> bytes) {}
 
     public ChunkSender(Frames frames) {
         this.frames = frames;
     }
 
-    void add(String hash, FileRights.Call<byte[]> bytes) throws IOException {
+    /// @param bytes gives the chunk at the start of an array
+    void add(String hash, FileRights.Call<ByteBuffer> bytes) throws IOException {
         allHashes.append(hash);
         batch.add(new Chunk(hash, bytes));
         if (batch.size() == BATCH) {
@@ -65,9 +70,9 @@ public final class ChunkSender {
         long sent = hashes.length;
         for (int i = 0; i < Math.min(wanted.length, chunks.size()); i++) {
             if (wanted[i] != 0) {
-                byte[] bytes = chunks.get(i).bytes().run();
-                frames.write(Frames.Type.DATA, bytes, bytes.length);
-                sent += bytes.length;
+                ByteBuffer bytes = chunks.get(i).bytes().run();
+                frames.write(Frames.Type.DATA, bytes.array(), bytes.limit());
+                sent += bytes.limit();
             }
         }
         return sent;

@@ -10,6 +10,7 @@ import io.stoker.model.edge.Sha256;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -182,7 +184,8 @@ public final class UploadStore {
     public void send(Key key, Frames frames) throws IOException {
         ChunkSender sender = new ChunkSender(frames);
         for (Path chunk : chunksOf(key)) {
-            sender.add(String.valueOf(chunk.getFileName()), () -> read(key, chunk));
+            sender.add(
+                    String.valueOf(chunk.getFileName()), () -> ByteBuffer.wrap(read(key, chunk)));
         }
         sender.finish();
     }
@@ -424,5 +427,11 @@ public final class UploadStore {
     /// {@return the SHA-256, in hexadecimal digits}
     public static String hash(byte[] bytes) {
         return Sha256.hex(bytes);
+    }
+
+    static String hash(ByteBuffer bytes) {
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(bytes.duplicate());
+        return HexFormat.of().formatHex(digest.digest());
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.model.edge.FileTree;
 import io.stoker.model.edge.Frames;
 import io.stoker.testing.FileDamage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
@@ -106,6 +107,13 @@ class UploadStoreTest {
     }
 
     @Test
+    void aBufferIsReusedOnlyAfterItsChunkIsSent() throws IOException {
+        var store = new UploadStore(folder, UploadStore.Limits.DEFAULT, () -> needed);
+        byte[] bytes = random(1, 40);
+        assertThat(store.open(send(store, "ada", bytes).key())).hasBinaryContent(bytes);
+    }
+
+    @Test
     void aHashOpensNothingOfAnotherUser() throws IOException {
         UploadStore store = store();
         Sent ada = send(store, "ada", random(1, 2));
@@ -125,7 +133,7 @@ class UploadStoreTest {
     void aChunkMustMatchItsHash() throws IOException {
         try (Frames frames = connect(store(), "ada")) {
             ChunkSender sender = new ChunkSender(frames);
-            sender.add("0".repeat(64), () -> new byte[9]);
+            sender.add("0".repeat(64), () -> ByteBuffer.allocate(9));
             assertThatThrownBy(sender::finish).hasMessageContaining("does not match");
         }
         assertThat(files()).isEmpty();

@@ -1,9 +1,11 @@
 package io.stoker.server.listener;
 
+import io.netty.buffer.ByteBuf;
 import io.stoker.model.edge.BulkInputStream;
 import io.stoker.model.edge.Duplex;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -19,12 +21,12 @@ final class SocketStreams {
 
     private static final int WINDOW = 16;
 
-    private final NetSocket socket;
+    private final NetSocketInternal socket;
     private final Context eventLoop;
     private final BlockingQueue<Optional<Buffer>> received = new LinkedBlockingQueue<>();
 
     private SocketStreams(NetSocket socket, Context eventLoop) {
-        this.socket = socket;
+        this.socket = (NetSocketInternal) socket;
         this.eventLoop = eventLoop;
     }
 
@@ -93,8 +95,10 @@ final class SocketStreams {
         public void write(byte[] bytes, int offset, int length) throws IOException {
             try {
                 previous.get();
+                // Netty would copy a Buffer into such a pooled one.
+                ByteBuf copy = socket.channelHandlerContext().alloc().directBuffer(length);
                 previous =
-                        socket.write(Buffer.buffer(length).appendBytes(bytes, offset, length))
+                        socket.writeMessage(copy.writeBytes(bytes, offset, length))
                                 .toCompletionStage()
                                 .toCompletableFuture();
             } catch (ExecutionException
