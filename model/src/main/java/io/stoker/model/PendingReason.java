@@ -291,16 +291,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return wantedWorkers == 1
-                    ? "%d GPUs are free, but no node has %d of them: the maximum on one node is %d"
-                            .formatted(freeGpus, wantedEach, largestFree)
-                    : "%d GPUs are free, but only %d of %d workers with %d GPUs each would fit: the maximum on one node is %d"
-                            .formatted(
-                                    freeGpus,
-                                    fittingWorkers,
-                                    wantedWorkers,
-                                    wantedEach,
-                                    largestFree);
+            return ReasonWords.message(this);
         }
     }
 
@@ -317,12 +308,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return segmentWorkers == 0
-                    ? "enough GPUs are free, but no %s has room for %d workers: the best one has room for %d"
-                            .formatted(level.word(), wantedWorkers, fittingWorkers)
-                    : "enough GPUs are free, but there is no room for %d segments of %d workers, each in one %s"
-                            .formatted(
-                                    wantedWorkers / segmentWorkers, segmentWorkers, level.word());
+            return ReasonWords.message(this);
         }
     }
 
@@ -389,11 +375,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return role.isEmpty()
-                    ? "each of its roles would fit, but not all %d workers at the same time"
-                            .formatted(wantedWorkers)
-                    : "role %s: %d of %d workers would fit now"
-                            .formatted(role, fittingWorkers, wantedWorkers);
+            return ReasonWords.message(this);
         }
     }
 

@@ -160,4 +160,39 @@ final class ReasonWords {
                 : "nodes of pool %s are being resumed for it: %s"
                         .formatted(why.pool(), HostList.of(why.nodes()));
     }
+
+    static String message(PendingReason.Fragmentation reason) {
+        return reason.wantedWorkers() == 1
+                ? "%d GPUs are free, but no node has %d of them: the maximum on one node is %d"
+                        .formatted(reason.freeGpus(), reason.wantedEach(), reason.largestFree())
+                : "%d GPUs are free, but only %d of %d workers with %d GPUs each would fit: the maximum on one node is %d"
+                        .formatted(
+                                reason.freeGpus(),
+                                reason.fittingWorkers(),
+                                reason.wantedWorkers(),
+                                reason.wantedEach(),
+                                reason.largestFree());
+    }
+
+    static String message(PendingReason.TopologyUnavailable reason) {
+        return reason.segmentWorkers() == 0
+                ? "enough GPUs are free, but no %s has room for %d workers: the best one has room for %d"
+                        .formatted(
+                                reason.level().word(),
+                                reason.wantedWorkers(),
+                                reason.fittingWorkers())
+                : "enough GPUs are free, but there is no room for %d segments of %d workers, each in one %s"
+                        .formatted(
+                                reason.wantedWorkers() / reason.segmentWorkers(),
+                                reason.segmentWorkers(),
+                                reason.level().word());
+    }
+
+    static String message(PendingReason.RoleUnavailable reason) {
+        return reason.role().isEmpty()
+                ? "each of its roles would fit, but not all %d workers at the same time"
+                        .formatted(reason.wantedWorkers())
+                : "role %s: %d of %d workers would fit now"
+                        .formatted(reason.role(), reason.fittingWorkers(), reason.wantedWorkers());
+    }
 }

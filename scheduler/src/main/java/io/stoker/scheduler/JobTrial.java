@@ -235,7 +235,7 @@ final class JobTrial {
                         ? NOWHERE
                         : cycle.owned.placeByPreference(
                                 run,
-                                queue.inputNodes(head.job()),
+                                cycle.state.windows().selections().inputNodes(head.job()),
                                 excluded,
                                 () -> sizes.place(head, gang, target));
         guard.leave();

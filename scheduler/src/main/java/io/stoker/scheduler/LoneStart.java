@@ -37,7 +37,7 @@ final class LoneStart {
                 || state.running().elastic().anyAsked()
                 || !state.claims().isEmpty()
                 || !state.owners().isEmpty()
-                || !state.pending().inputNodes(lone.get().job()).isEmpty()
+                || !state.windows().selections().inputNodes(lone.get().job()).isEmpty()
                 || !onlyRoomDecides(lone.get().job(), state.rules(policy, now), now)) {
             return Optional.empty();
         }

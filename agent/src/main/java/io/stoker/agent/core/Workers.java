@@ -20,6 +20,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// The workers of one agent: their starts, stops, checkpoints and ends. One writer.
+///
+/// A worker is *launched* by an order, *up* once its process exists, possibly *stopping*, and then
+/// *ended*. A stop goes through notice, `TERM` and `KILL`; a later order can shorten it, but never
+/// lengthen it. This class does no I/O: it puts actions and reports into the [Outbox], and the
+/// shell tells it what came of them.
+///
+/// Orders may come twice, late or after a restart, so a worker starts at most once. A repeated
+/// order gets the earlier report again, an order of an older epoch is ignored, and one of a newer
+/// epoch stops the job's older workers. Starts and ends are stored, and the next agent gets them as
+/// its [Predecessor]. Without a leader, workers run until the [Lease] ends, because only then may
+/// the cluster start them elsewhere.
 final class Workers {
     private static final int MOST_REMEMBERED_ENDS = 50_000;
     private static final int MOST_REMEMBERED_EPOCHS = 100_000;

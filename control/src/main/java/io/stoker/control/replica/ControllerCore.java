@@ -29,7 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// and changes of leadership.
 ///
 /// One thread at a time. A host passes in what has happened, then ends the turn with [#wakeIfDue]
-/// and [#flush].
+/// and [#flush]. The live controller and the trials run this same class.
+///
+/// A controller follows until [#lead], and again after [#follow]. It applies committed entries in
+/// both states, but only a leader proposes. Each request gets exactly one reply, at the end of a
+/// turn: its outcome, `NotLeader` if it is certain never to be committed, or a failure if nobody
+/// knows. A new leader's clock starts no earlier than the last entry.
+///
+/// When planning or a command throws, the core builds a new brain from a sound state, and so drops
+/// all that the loops had kept. It pauses what failed, so that requests can remove the cause.
 public final class ControllerCore {
 
     /// Longer than a new brain waits for nodes with the usual lease, so that dead ones are still

@@ -148,7 +148,7 @@ public final class ClusterState {
     /// Starts before the first entry of the journal.
     public ClusterState() {
         queues.put("default", new QueueSpec("default", false));
-        pending.locateInputs(new InputLocations(this));
+        scheduling.windows().selections().locateInputs(new InputLocations(this));
     }
 
     /// {@return journal entries applied so far}

@@ -6,7 +6,6 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
-import io.stoker.scheduler.job.InputNodes;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.WaitingQueues;
 import io.stoker.scheduler.job.WaitingTasks;
@@ -37,8 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// Soft state: which shapes were refused and why. Lost at a failover, found again by the next
 /// cycle.
 public final class PendingQueue {
-
-    private @Nullable InputNodes inputs;
 
     private final JobTable jobs = new JobTable();
     private final TreeMap<Long, QueuedJob> arrays = new TreeMap<>();
@@ -444,20 +441,6 @@ public final class PendingQueue {
     /// never}
     public long nextReorderAt(long now) {
         return Math.min(lapses.next(), users.nextPeriodAt(now));
-    }
-
-    public void locateInputs(InputNodes nodes) {
-        inputs = nodes;
-    }
-
-    /// {@return the nodes that a job prefers, because they have its inputs} A preferred domain
-    /// outranks them: a gang that is spread out is slower for its whole run.
-    public List<Integer> inputNodes(PendingJob job) {
-        JobSpec spec = job.spec();
-        if (spec.inputs().isEmpty() || inputs == null || !spec.topology().preferred().isEmpty()) {
-            return List.of();
-        }
-        return inputs.of(spec).stream().filter(node -> !job.avoidNodes().contains(node)).toList();
     }
 
     public Lanes lanes() {

@@ -7,18 +7,23 @@ import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.InputNodes;
+import io.stoker.scheduler.job.PendingJob;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The nodes that jobs' selectors leave out, kept for as long as a job has that selector.
 public final class Selections {
 
     private final FreeIndex free;
     private final NodeOwners owners;
+    private @Nullable InputNodes inputs;
     private final TreeMap<String, Selection> used = new TreeMap<>();
 
     private final TreeMap<String, Map<Integer, BitSet>> lackingByQueue = new TreeMap<>();
@@ -37,6 +42,20 @@ public final class Selections {
     Selections(FreeIndex free) {
         this.free = free;
         this.owners = new NodeOwners(free);
+    }
+
+    public void locateInputs(InputNodes nodes) {
+        inputs = nodes;
+    }
+
+    /// {@return the nodes that a job prefers, because they have its inputs} A preferred domain
+    /// outranks them: a gang that is spread out is slower for its whole run.
+    public List<Integer> inputNodes(PendingJob job) {
+        JobSpec spec = job.spec();
+        if (spec.inputs().isEmpty() || inputs == null || !spec.topology().preferred().isEmpty()) {
+            return List.of();
+        }
+        return inputs.of(spec).stream().filter(node -> !job.avoidNodes().contains(node)).toList();
     }
 
     public NodeOwners owners() {

@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The one list of rules. An instance serves one cycle or one decision, and counts what that has
 /// planned so far.
+///
+/// A rule may refuse a run altogether, exclude nodes or GPUs from its search, or refuse the place
+/// that was found. The planner and the commit ask the same rules, so a plan that has become invalid
+/// on its way through the journal is refused, not carried out. A rule reads only its [RuleContext],
+/// which follows from the journal, and is made only where the cluster uses its feature.
 public final class Rules {
 
     /// @param scope what the rule reads of a job beyond its size, queue, user and run time. Jobs

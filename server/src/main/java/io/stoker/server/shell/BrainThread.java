@@ -50,6 +50,15 @@ import org.slf4j.LoggerFactory;
 
 /// The one thread that steps the brain. Each turn takes a batch of messages, updates the views, and
 /// only then lets anything out: events, orders and replies.
+///
+/// Other threads only post to the inbox and read [ViewStore], so the state has one writer and needs
+/// no lock. The thread never waits for the disk or the network: it hands commands to the journal,
+/// which posts them back once they are committed. On a large cluster, callers' requests go before
+/// planning ([PlanningPace]), nodes' reports ([ReportBatches]) and a gang's orders ([OrderSlices]).
+///
+/// A command that throws is skipped: the thread waits for the state before it, and goes on from
+/// there. Any other failure completes `broken`, fails the open requests and ends the thread,
+/// because a state that may be half changed must not be served.
 final class BrainThread {
     private static final Logger LOG = LoggerFactory.getLogger(BrainThread.class);
     private static final int MOST_MESSAGES_PER_TURN = 4_096;

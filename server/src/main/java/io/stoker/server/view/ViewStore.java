@@ -48,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -316,33 +315,12 @@ public final class ViewStore implements Views {
 
     @Override
     public List<JobCurves> curves() {
-        return Stream.concat(progress.jobIds().stream(), use.jobIds().stream())
-                .distinct()
-                .flatMap(id -> job(id).stream())
-                .map(job ->
-                        new JobCurves(
-                                job.id(),
-                                job.submittedAt(),
-                                progress.of(job.id())
-                                        .map(JobProgress::ofFirstWorker)
-                                        .orElseGet(() ->
-                                                new JobProgress(new TreeMap<>(), new TreeMap<>())),
-                                use.curve(job.id())))
-                .toList();
+        return JobCurves.of(this, progress, use);
     }
 
     @Override
     public void restore(List<JobCurves> curves) {
-        for (JobCurves one : curves) {
-            if (job(one.jobId())
-                    .filter(job -> job.submittedAt() == one.submittedAt())
-                    .isPresent()) {
-                if (!one.progress().series().isEmpty() || !one.progress().workers().isEmpty()) {
-                    progress.restore(one.jobId(), one.progress());
-                }
-                use.restore(one.jobId(), one.use());
-            }
-        }
+        curves.forEach(one -> one.restore(this, progress, use));
     }
 
     /// Takes what a worker uses now.
