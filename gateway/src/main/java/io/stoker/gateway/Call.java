@@ -27,6 +27,17 @@ import org.slf4j.LoggerFactory;
 
 /// The caller's side of one request: reads its body, writes its answer, and frees what it holds
 /// however it ends. Belongs to the event loop.
+///
+/// A call reads its body, waits for a replica with a [Ticket], and is tried by one [Forward] at a
+/// time. It keeps the body for another try until [#begin]; after that it streams the answer, or
+/// holds a [Tunnel] for a WebSocket. The body and a fixed overhead count against the
+/// [MemoryBudget], and a request that does not fit gets 503. [OpenCalls] checks the timeouts of all
+/// calls.
+///
+/// Every end goes through `close`: an answer, an error, a timeout, or a caller that leaves. It
+/// frees the memory, counts the usage, cancels the try and returns the ticket. Callbacks can still
+/// arrive after that, so they run in [#guarded], which skips them. An exception that is no
+/// [GatewayError] is a bug: it is logged, and ends only this call.
 final class Call {
     private static final Logger LOG = LoggerFactory.getLogger(Call.class);
 

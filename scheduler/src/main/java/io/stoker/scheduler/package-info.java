@@ -21,6 +21,20 @@
 /// `TimeGuard` (backfilling) and the `Placer`. A job without room may get it from `ElasticShrink`,
 /// then `Preemption`, then `Defragmentation`. `ElasticGrowth` takes what is left. Looking ahead
 /// vacates `RunningJobs` in the same transaction and asks the same `Placer`.
+///
+/// # Cycle
+///
+/// A cycle runs once, on its caller's thread, inside one transaction of the free index. Its order
+/// is fixed: claims whose place is free, promised starts that are due, claims that fit elsewhere,
+/// owners of nodes, and then each realm. Each decision occupies its place and is counted by the
+/// rules at once, so later decisions of the same plan see it. Jobs stay in the queue: the cycle
+/// only moves a cursor in each shape. At the end it rolls the index back and resets the cursors.
+///
+/// Work is counted in steps, not in time. A cycle ends early when it has used its budget or its
+/// `CycleLimits`, or when the host's `CyclePause` says that a request waits. The next cycle
+/// continues a *paused* walk where it stopped, and begins an *interrupted* one at the front again.
+/// The plan so far is valid in each case. An exception skips the rollback, so the caller must then
+/// rebuild the queue and the index.
 @NullMarked
 package io.stoker.scheduler;
 

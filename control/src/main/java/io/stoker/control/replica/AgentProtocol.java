@@ -34,6 +34,18 @@ import java.util.function.LongFunction;
 /// and planned stops. Wire format and certificates are the host's.
 ///
 /// Replies may arrive on another thread than messages, so the few fields are volatile.
+///
+/// A stream is unregistered until its `RegisterNode` is committed, and heartbeats and faults before
+/// that are ignored. A follower waits briefly for an election, then redirects the agent. The leader
+/// first has the agent stop live workers that the state does not count; the agent then registers
+/// again. It next journals job numbers that the node has used and the state lacks, and only then
+/// the registration. `Input.Connected` follows the answer, so the node has its number and its
+/// [Lineage.Verdict] before the brain repeats its orders.
+///
+/// Every refusal ends the stream, and the agent registers on a new one with a new instance of this
+/// class. That is also how a node returns after it was lost or its lease ran out, and how a
+/// deferred change of its hardware is applied. A report that may not have reached the journal gets
+/// no answer.
 public final class AgentProtocol {
 
     /// The node number of a stream that has not registered.
