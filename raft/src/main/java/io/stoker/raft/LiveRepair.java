@@ -18,7 +18,8 @@ record LiveRepair(JournalMachine machine, RaftServer.Division division)
     }
 
     /// Ratis cannot be made to begin a new file. A member of several may have acknowledged entries
-    /// that it has not applied, so a snapshot would not keep its promises.
+    /// that it has not applied, so a snapshot would not keep its promises. A single one keeps
+    /// running until its snapshot is written, because its memory holds the only copy.
     @Override
     public void stop(String problem) {
         boolean alone = division.getRaftConf().getAllPeers().size() == 1;

@@ -11,6 +11,7 @@ import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.testing.FileDamage;
 import io.stoker.testing.SeededRange;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,6 +117,37 @@ class EveryFileDamagedTest {
         }
         startAndAppend(journal, SnapshotFiles.hash(replica.state().image()), what);
         return Outcome.STARTED;
+    }
+
+    @Test
+    void aFileThatGoesBadAgainIsReplacedAgainAlsoAfterAFailedSnapshot() throws Exception {
+        Replica replica = new Replica();
+        var roomy = JournalConfig.single(directory, "127.0.0.1", FreePorts.next());
+        try (RatisJournal running = RatisJournal.open(roomy, replica)) {
+            for (int round = 0; round < 2; round++) {
+                appendEach(running, 10 * round + 1, 10 * round + 10);
+                Path open = directory.resolve(openFile(files(directory)));
+                byte[] bytes = Files.readAllBytes(open);
+                int end = bytes.length;
+                while (bytes[end - 1] == 0) {
+                    end--;
+                }
+                try (var file = new RandomAccessFile(open.toFile(), "rw")) {
+                    file.seek(end - 200L);
+                    file.write(~bytes[end - 200]);
+                }
+                if (round == 1) {
+                    Path snapshots = RatisSettings.groupDirectory(directory).resolve("sm");
+                    Path away = Files.move(snapshots, directory.resolve("away"));
+                    Files.writeString(snapshots, "no folder");
+                    assertThatThrownBy(running.scrubber()::scrub).isInstanceOf(Exception.class);
+                    Files.delete(snapshots);
+                    Files.move(away, snapshots);
+                }
+                running.scrubber().scrub();
+            }
+        }
+        startAndAppend(directory, SnapshotFiles.hash(replica.state().image()), "damaged twice");
     }
 
     /// Side by side, because Ratis waits a second when it closes.

@@ -28,7 +28,8 @@ public final class Scrubber implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-    /// What the running journal does about damage. Both calls return when it is done.
+    /// What the running journal does about damage. Both calls return when it is done, and throw if
+    /// the snapshot could not be written.
     public interface Journal {
         /// Writes a snapshot of the present state.
         ///
@@ -46,13 +47,23 @@ public final class Scrubber implements AutoCloseable {
     private final DamagedFiles kept;
     private final UncachedDisk disk = new UncachedDisk();
     private final CountDownLatch closed = new CountDownLatch(1);
+
+    /// Damaged files that are set aside, and those of them that a snapshot has made unnecessary.
     private final Set<Path> reported = new HashSet<>();
+
+    private final Set<Path> replaced = new HashSet<>();
     private volatile int count;
 
+    /// @param loss entries that no file holds any more
     /// @param repair replaces a snapshot's files
-    private record Finding(String problem, boolean atEnd, Optional<Damage.Repair> repair) {
+    private record Finding(
+            String problem, Optional<Survey.Loss> loss, Optional<Damage.Repair> repair) {
         Finding(String problem) {
-            this(problem, false, Optional.empty());
+            this(problem, Optional.empty(), Optional.empty());
+        }
+
+        boolean atEnd() {
+            return loss.filter(Survey.Loss::atEnd).isPresent();
         }
     }
 
@@ -85,13 +96,16 @@ public final class Scrubber implements AutoCloseable {
             }
             try {
                 if (replace) {
-                    replace = false;
                     journal.replace(false);
+                    replace = false;
                 }
                 scrub();
             } catch (IOException | RuntimeException failed) {
                 if (sleep(0)) {
-                    LOG.warn("Journal in {} was not checked: {}", directory, failed.toString());
+                    LOG.warn(
+                            "Journal in {} was not checked or repaired: {}. Check its disk; the controller tries again",
+                            directory,
+                            failed.toString());
                 }
             }
             waited = 0;
@@ -103,15 +117,18 @@ public final class Scrubber implements AutoCloseable {
     public synchronized void scrub() throws IOException {
         Map<Path, Finding> first = look();
         reported.retainAll(first.keySet());
-        if (reported.containsAll(first.keySet()) || !sleep(CONFIRM_MILLIS)) {
+        replaced.retainAll(first.keySet());
+        // A file that was replaced once can go bad again behind that snapshot.
+        first.entrySet()
+                .removeIf(each ->
+                        replaced.contains(each.getKey()) && each.getValue().loss().isEmpty());
+        if (first.isEmpty() || !sleep(CONFIRM_MILLIS)) {
             return;
         }
         Map<Path, Finding> found = look();
         found.keySet().retainAll(first.keySet());
-        found.keySet().removeAll(reported);
         if (!found.isEmpty() && sleep(0)) {
             handle(found);
-            count = kept.count();
         }
     }
 
@@ -119,7 +136,10 @@ public final class Scrubber implements AutoCloseable {
         boolean inLog = false;
         for (Map.Entry<Path, Finding> each : found.entrySet()) {
             Finding finding = each.getValue();
-            kept.keep(each.getKey(), finding.problem(), "The controller stores its state anew");
+            if (!reported.contains(each.getKey())) {
+                kept.keep(each.getKey(), finding.problem(), "The controller stores its state anew");
+                count = kept.count();
+            }
             if (finding.repair().isPresent()) {
                 finding.repair().get().run();
             } else {
@@ -136,6 +156,7 @@ public final class Scrubber implements AutoCloseable {
         } else {
             journal.replace(inLog);
         }
+        found.keySet().stream().filter(reported::contains).forEach(replaced::add);
     }
 
     private Map<Path, Finding> look() throws IOException {
@@ -156,7 +177,8 @@ public final class Scrubber implements AutoCloseable {
                     .ifPresent(loss ->
                             found.put(
                                     loss.file(),
-                                    new Finding(loss.problem(), loss.atEnd(), Optional.empty())));
+                                    new Finding(
+                                            loss.problem(), Optional.of(loss), Optional.empty())));
             for (Damage damage : new MetaCheck(group, Optional.of(known), survey).run()) {
                 found.put(damage.file(), new Finding(damage.problem()));
             }
@@ -171,7 +193,7 @@ public final class Scrubber implements AutoCloseable {
     }
 
     private static Finding live(Damage damage) {
-        return new Finding(damage.problem(), false, Optional.of(damage.repair()));
+        return new Finding(damage.problem(), Optional.empty(), Optional.of(damage.repair()));
     }
 
     /// {@return false once the journal is closed}

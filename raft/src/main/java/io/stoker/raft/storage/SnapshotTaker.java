@@ -44,10 +44,21 @@ public final class SnapshotTaker implements AutoCloseable {
     /// @return completes when that is done; at once when one is being written already, or there is
     ///   nothing to write
     public CompletableFuture<Void> take(Supplier<Moment> now) {
-        return idle.tryAcquire() ? begin(now) : CompletableFuture.completedFuture(null);
+        if (!idle.tryAcquire()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return begin(now)
+                .exceptionally(thrown -> {
+                    LOG.warn(
+                            "Journal snapshot was not taken; the log keeps growing until one is",
+                            thrown);
+                    return null;
+                });
     }
 
     /// Waits until none is being written, and then takes one.
+    ///
+    /// @return fails if the snapshot was not written
     public CompletableFuture<Void> takeNext(Supplier<Moment> now) {
         idle.acquireUninterruptibly();
         return begin(now);
@@ -62,12 +73,6 @@ public final class SnapshotTaker implements AutoCloseable {
         return moment.image()
                 .get()
                 .thenAcceptAsync(image -> write(moment, image), writer)
-                .exceptionally(thrown -> {
-                    LOG.warn(
-                            "Journal snapshot was not taken; the log keeps growing until one is",
-                            thrown);
-                    return null;
-                })
                 .whenComplete((done, thrown) -> idle.release());
     }
 

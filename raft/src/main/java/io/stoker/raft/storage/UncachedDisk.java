@@ -2,7 +2,6 @@ package io.stoker.raft.storage;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -21,6 +20,10 @@ final class UncachedDisk implements Disk {
     /// At most 10 MiB/s, so that the log's syncs do not wait behind these reads.
     private static final long PAUSE_MILLIS = 25;
 
+    private final ByteBuffer buffer =
+            ByteBuffer.allocateDirect(2 * CHUNK_BYTES)
+                    .alignedSlice(CHUNK_BYTES)
+                    .slice(0, CHUNK_BYTES);
     private long bytes;
 
     /// {@return bytes that were read since the last call}
@@ -32,9 +35,8 @@ final class UncachedDisk implements Disk {
 
     @Override
     public void copy(Path file, OutputStream out) throws IOException {
-        try (FileChannel channel = open(file);
-                Arena arena = Arena.ofConfined()) {
-            ByteBuffer buffer = arena.allocate(CHUNK_BYTES, CHUNK_BYTES).asByteBuffer();
+        try (FileChannel channel = open(file)) {
+            buffer.clear();
             byte[] chunk = new byte[CHUNK_BYTES];
             for (int count = channel.read(buffer);
                     count > 0;
@@ -45,7 +47,10 @@ final class UncachedDisk implements Disk {
                 if (count < CHUNK_BYTES) {
                     return;
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+                // The log may grow past its zeros during a pause, which would look like a gap.
+                if (buffer.getLong(CHUNK_BYTES - Long.BYTES) != 0) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+                }
             }
         }
     }
