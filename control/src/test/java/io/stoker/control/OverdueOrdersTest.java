@@ -87,6 +87,7 @@ class OverdueOrdersTest {
         t.exit(healthy, 0, WorkerExit.SUCCESS);
 
         assertThat(nodeOf(next)).isEqualTo(nodeOf(healthy));
+        assertThat(t.state().free().mark()).as("changes that an open transaction keeps").isZero();
     }
 
     @ParameterizedTest

@@ -85,6 +85,7 @@ final class ClaimedStarts {
                 free.settle(one.run().spec().topology(), place);
                 cycle.claimed.forget(one.claim().workers(), one.parts());
                 cycle.placements.add(new GangPlacement(one.run().jobId(), place));
+                free.commit(mark);
             } else {
                 free.rollback(mark);
             }
