@@ -150,7 +150,10 @@ public final class ControllerCore {
     public void tell(long now, Input input) {
         // The host may have read `now` before a step in the same turn.
         brain.step(Math.max(now, steppedToAt), input, effects);
-        if (input instanceof Input.Connected || input instanceof Input.Follow) {
+        if (input instanceof Input.Follow
+                || input instanceof Input.Connected one
+                        && early.isWaiting()
+                        && EarlySubmissions.hasAgent(state(), one.nodeId())) {
             early.end();
             early.due(now).forEach(request -> tell(now, request));
         }

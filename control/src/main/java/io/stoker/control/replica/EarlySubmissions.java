@@ -37,6 +37,15 @@ final class EarlySubmissions {
         return takesNumbers && (now < untilAt || !waiting.isEmpty()) && waiting.add(request);
     }
 
+    /// Simulated and Kubernetes nodes connect too, but report no job numbers.
+    static boolean hasAgent(ClusterState state, int nodeId) {
+        return state.nodeImage(nodeId).filter(node -> node.spec().leaseMillis() > 0).isPresent();
+    }
+
+    boolean isWaiting() {
+        return untilAt != 0;
+    }
+
     void end() {
         untilAt = 0;
     }
