@@ -110,7 +110,6 @@ public final class BigGangBenchmark implements Benchmark {
     @Override
     public BenchResult run(Parameters parameters) throws IOException, InterruptedException {
         int workers = parameters.whole("workers", 2, 50_000);
-
         Nodes nodes = new Nodes();
         // The nodes send no heartbeats, so that all CPU is the gang's.
         try (LiveCluster cluster =
@@ -146,31 +145,27 @@ public final class BigGangBenchmark implements Benchmark {
             submitUntil(() -> nodes.told.size() >= workers, link, answers);
             Distribution millis =
                     Distribution.of(answers.stream().mapToDouble(one -> one).toArray());
-            return result(
-                    parameters,
-                    workers / cpu,
-                    wall,
-                    cpu,
-                    List.of(
-                            BenchResult.row(
-                                    "startCpuSeconds",
-                                    cpu,
-                                    "bytesPerWorker",
-                                    startBytes / workers,
-                                    "failureCpuSeconds",
-                                    cluster.cpuSeconds() - before - cpu,
-                                    "failureBytesPerWorker",
-                                    (double) nodes.bytes.get() / workers,
-                                    "submitP50Millis",
-                                    millis.p50(),
-                                    "submitP99Millis",
-                                    millis.p99(),
-                                    "submitMaxMillis",
-                                    Collections.max(answers),
-                                    "submissions",
-                                    answers.size(),
-                                    "generatorCores",
-                                    ownCpu / wall)));
+            Map<String, Object> row =
+                    BenchResult.row(
+                            "startCpuSeconds",
+                            cpu,
+                            "bytesPerWorker",
+                            startBytes / workers,
+                            "failureCpuSeconds",
+                            cluster.cpuSeconds() - before - cpu,
+                            "failureBytesPerWorker",
+                            (double) nodes.bytes.get() / workers,
+                            "submitP50Millis",
+                            millis.p50(),
+                            "submitP99Millis",
+                            millis.p99(),
+                            "submitMaxMillis",
+                            Collections.max(answers),
+                            "submissions",
+                            answers.size(),
+                            "generatorCores",
+                            ownCpu / wall);
+            return result(parameters, workers / cpu, wall, cpu, List.of(row));
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// be preempted becomes a guest.
 final class OwnerCheck implements Check {
 
-    private Set<Long> due = Set.of();
+    private Set<Long> due = Collections.emptySet();
 
     @Override
     public void inspect(long now, ClusterState state, ProgressOracle oracle) {
@@ -34,12 +34,12 @@ final class OwnerCheck implements Check {
     @Override
     public void event(long now, Event event, ClusterState state) {
         if (Check.changesRules(event)) {
-            due = Set.of();
+            due = Collections.emptySet();
         }
         if (!state.scheduling().owners().isEmpty()
                 && event instanceof Event.GangPlaced placed
                 && state.jobs().get(placed.jobId()) instanceof Job job) {
-            due = due.contains(job.id()) || job.array() != null ? Set.of() : due;
+            due = due.contains(job.id()) || job.array() != null ? Collections.emptySet() : due;
             List<String> foreign = NodeRules.owned(state, job.spec(), false);
             boolean guest =
                     placed.workers().stream()

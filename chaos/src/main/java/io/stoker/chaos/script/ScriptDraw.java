@@ -438,6 +438,10 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 5) {
             reservedLabels();
         }
+        operatorFeatures(seed);
+    }
+
+    private void operatorFeatures(long seed) {
         if (seed % 5 == 1) {
             steps.add(new Step(1, "pause-cycles " + seed % 1_000));
         }

@@ -11,6 +11,7 @@ import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,7 +33,7 @@ final class ReclaimByNode {
         }
     }
 
-    private Set<String> mergedQueues = Set.of();
+    private Set<String> mergedQueues = Collections.emptySet();
     private List<RunningGang> merged = List.of();
 
     /// {@return these queues' gangs in [GangOrder#FIRST_TO_GIVE]} No gang comes or goes during a

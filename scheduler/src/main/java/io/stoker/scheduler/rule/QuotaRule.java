@@ -7,8 +7,8 @@ import io.stoker.scheduler.quota.QuotaTree;
 import io.stoker.scheduler.quota.ReclaimRule;
 import io.stoker.scheduler.running.QuotaLayout;
 import io.stoker.scheduler.running.Tenants;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A queue takes no more than its quota and what it may borrow ([QuotaTree]).
@@ -93,7 +93,7 @@ public final class QuotaRule implements Rule {
             Tenants tenants = context.tenants();
             QuotaLayout layout = tenants.quotaLayout();
             long left = context.capacityGpuMilli() - layout.assigned();
-            for (String queue : layout.limitsLending() ? tenants.queues() : Set.<String>of()) {
+            for (String queue : layout.limitsLending() ? tenants.queues() : List.<String>of()) {
                 left -= layout.leaf(queue).takesPart() ? 0 : tenants.held(queue).gpuMilli();
             }
             unassigned = Math.max(0, left);

@@ -188,8 +188,7 @@ public final class LinePages {
         }
     }
 
-    private void print(LogLines.Line line, boolean several, boolean follow) {
-
+    private void noteMember(LogLines.Line line) {
         if (line.memberNumber() instanceof Integer member
                 && member != line.rank()
                 && members.add(member)) {
@@ -197,6 +196,10 @@ public final class LinePages {
             session.rawOut().flush();
             session.say("-- rank %d is now member %d --".formatted(line.rank(), member));
         }
+    }
+
+    private void print(LogLines.Line line, boolean several, boolean follow) {
+        noteMember(line);
         String text = line.text();
         if (session.terminal().outInteractive()) {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");

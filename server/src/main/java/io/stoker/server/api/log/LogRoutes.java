@@ -62,31 +62,7 @@ public final class LogRoutes implements ResourceApi {
                                 "a rank, a member such as m4, or all (default) of at most 64")
                         .query("attempt", "integer", "which attempt, default the newest")
                         .query("epoch", "integer", "which attempt, by its epoch"),
-                Route.get(
-                                "/api/v1/jobs/{id}/lines",
-                                TAG,
-                                "The log lines of a job's workers, in time order",
-                                lines::read)
-                        .needs(AccessRole.VIEWER)
-                        .from(Route.Source.LEADER)
-                        .query(
-                                "rank",
-                                "string",
-                                "ranks such as 3 or 0-7,12, a member such as m4, or all (default); at most 64")
-                        .query("attempt", "integer", "which attempt, default the newest")
-                        .query("epoch", "integer", "which attempt, by its epoch")
-                        .query("since", "string", "how long ago, such as 10m, or a time")
-                        .query(
-                                "grep",
-                                "string",
-                                "only lines with this regular expression in their first 4,096 characters")
-                        .query("tail", "integer", "only this many lines of each rank")
-                        .query("cursor", "string", "continues where an earlier response ended")
-                        .query(
-                                "follow",
-                                "boolean",
-                                "holds back an incomplete last line until it ends")
-                        .replies(LogLines.class),
+                linesRoute(),
                 Route.get(
                                 "/api/v1/jobs/{id}/last-error",
                                 TAG,
@@ -105,6 +81,31 @@ public final class LogRoutes implements ResourceApi {
                         "services",
                         "Which replicas have more to read",
                         changes::ofService));
+    }
+
+    private Route linesRoute() {
+        return Route.get(
+                        "/api/v1/jobs/{id}/lines",
+                        TAG,
+                        "The log lines of a job's workers, in time order",
+                        lines::read)
+                .needs(AccessRole.VIEWER)
+                .from(Route.Source.LEADER)
+                .query(
+                        "rank",
+                        "string",
+                        "ranks such as 3 or 0-7,12, a member such as m4, or all (default); at most 64")
+                .query("attempt", "integer", "which attempt, default the newest")
+                .query("epoch", "integer", "which attempt, by its epoch")
+                .query("since", "string", "how long ago, such as 10m, or a time")
+                .query(
+                        "grep",
+                        "string",
+                        "only lines with this regular expression in their first 4,096 characters")
+                .query("tail", "integer", "only this many lines of each rank")
+                .query("cursor", "string", "continues where an earlier response ended")
+                .query("follow", "boolean", "holds back an incomplete last line until it ends")
+                .replies(LogLines.class);
     }
 
     private static Route changes(String path, String tag, String summary, Route.Handler handler) {
