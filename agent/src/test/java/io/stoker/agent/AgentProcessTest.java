@@ -61,7 +61,12 @@ class AgentProcessTest {
         assertThat(node.getGpus(0).getType()).isEqualTo("virtual");
         assertThat(node.getCpuMilli()).isPositive();
         assertThat(node.getMemoryMib()).isPositive();
-        var beat = controller.await("heartbeat 3", m -> m.getHeartbeat().getSequence() == 3);
+        var beat = controller.await("readings", m -> m.getHeartbeat().getGpusCount() > 0);
+        controller.await(
+                "a heartbeat without the unchanged readings",
+                m ->
+                        m.getHeartbeat().getSequence() > beat.getHeartbeat().getSequence()
+                                && m.getHeartbeat().getGpusCount() == 0);
         assertThat(beat.getHeartbeat().getGpusList()).hasSize(4);
         assertThat(beat.getHeartbeat().getGpus(0).getAvailable()).isFalse();
         assertThat(agent.registered()).isTrue();

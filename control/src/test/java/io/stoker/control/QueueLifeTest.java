@@ -6,13 +6,16 @@ import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Queues through the whole brain: made, changed, deleted, and what their quotas do.
@@ -163,6 +166,21 @@ class QueueLifeTest {
                                                 "ada"))
                                 .message())
                 .startsWith("queue.place: no policy is named luck; choose one of best-fit");
+    }
+
+    @Test
+    void deletingAQueueOpensNoQueueBelowIt() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        QueueAdmission closed = QueueAdmission.OPEN.withMembers(List.of("ada"));
+        put(new QueueSpec("lab", false).toBuilder().admission(closed).build());
+        put(new QueueSpec("lab/a", false));
+
+        assertThat(t.refusal(new Command.DeleteQueue(t.now, "lab", "ada")).message())
+                .contains("queue lab/a inherits its members");
+
+        put(new QueueSpec("lab/a", false).toBuilder().admission(closed).build());
+        t.ask(new Command.DeleteQueue(t.now, "lab", "ada"));
+        assertThat(t.state().queues().keySet()).containsOnly("default", "lab/a");
     }
 
     @Test

@@ -170,6 +170,7 @@ public enum ClusterFeature {
     OWNED_NODES(17, "queues that own nodes"),
     UNASSIGNED_LENDING(17, "the policy lendUnassigned"),
     QUOTA_REMOVALS(17),
+    INHERITED_MEMBERS_KEPT(17),
     INPUT_NODES(17),
     QUEUE_NO_INHERIT(17, "queues with noInherit"),
     RESUME_CHOICES(17, "requeues with resume or restart");

@@ -175,6 +175,20 @@ class AuthorityTest {
     }
 
     @Test
+    void anExpiredCertificateIsRenewedOnlyWithItsKey() throws Exception {
+        Authority authority = authority();
+        Holder node = Holder.node("n1");
+        byte[] expired = issue(authority, node).getEncoded();
+        KeyPair other = Credentials.newKey();
+        byte[] endorsement = KeyRequest.sign(other, "n1");
+
+        assertThatThrownBy(() ->
+                        authority.renewExpired(
+                                node, expired, endorsement, other.getPublic(), List.of()))
+                .hasMessageContaining("not signed");
+    }
+
+    @Test
     void whoJoinedAgainCanRenewUntilItIsRevokedAgain() throws Exception {
         Authority authority = authority();
         Holder node = Holder.node("n1");

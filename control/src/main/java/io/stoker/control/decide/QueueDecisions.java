@@ -2,9 +2,11 @@ package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.HostList;
+import io.stoker.model.InheritedSetting;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
@@ -89,7 +91,30 @@ final class QueueDecisions {
                                 .formatted(service.name()));
             }
         }
-        return Decision.done(new Event.QueueDeleted(c.name(), c.by()));
+        return openedBy(state, c.name())
+                .map(below ->
+                        inUse(
+                                c.name(),
+                                "queue %s inherits its members, and would be open to everyone; set --members or --no-inherit members on that queue first"
+                                        .formatted(below)))
+                .orElseGet(() -> Decision.done(new Event.QueueDeleted(c.name(), c.by())));
+    }
+
+    /// {@return a queue that has no members without the deleted one}
+    private static Optional<String> openedBy(ClusterState state, String deleted) {
+        if (!state.has(ClusterFeature.INHERITED_MEMBERS_KEPT)) {
+            return Optional.empty();
+        }
+        InheritedSetting members = InheritedSetting.MEMBERS;
+        return state.queues().keySet().stream()
+                .filter(name -> name.startsWith(deleted + "/"))
+                .filter(name -> members.source(name, state.queues()::get).isPresent())
+                .filter(name ->
+                        members.source(
+                                        name,
+                                        one -> one.equals(deleted) ? null : state.queues().get(one))
+                                .isEmpty())
+                .findFirst();
     }
 
     private static boolean uses(Job job, String queue) {

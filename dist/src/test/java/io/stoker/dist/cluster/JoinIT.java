@@ -344,7 +344,7 @@ class JoinIT {
                 Credentials.newKey().getPrivate(),
                 Credentials.open(keys, keys, InstantSource.system(), _ -> {}).certificate());
 
-        Map.of(replaced, "newer certificate", revoked, "was revoked", otherKey, "not signed")
+        Map.of(replaced, "newer certificate", revoked, "was revoked", otherKey, "do not match")
                 .forEach((settings, why) ->
                         assertThatThrownBy(() -> AgentProcess.start(settings, Optional.empty()))
                                 .hasMessageContaining(why));

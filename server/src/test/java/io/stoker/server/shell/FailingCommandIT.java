@@ -110,7 +110,9 @@ class FailingCommandIT {
         assertThat(live.jobs())
                 .extracting(job -> job.spec().name() + " " + job.state() + " " + job.heldBy())
                 .containsExactly("first CANCELLED ", "second PENDING ada");
-        assertThat(restarted.nextJobId()).isEqualTo(live.nextJobId()).isEqualTo((1L << 60) + 1_003);
+        assertThat(restarted.nextJobId())
+                .isEqualTo(live.nextJobId())
+                .isEqualTo((1L << 60) + 1_000_003);
         assertThat(restarted.jobs()).isEqualTo(live.jobs());
         assertThat(replay.state().image().jobs()).isEqualTo(live.jobs());
         assertThat(replay.same()).isTrue();

@@ -38,7 +38,10 @@ final class QueueOptions {
             }
             SettingOptions.declare(spec, row);
         }
-        Options.flag(spec, "Let a quota or limit fall below what its jobs use now.", "--below-use");
+        Options.flag(
+                spec,
+                "Let --quota, --max-gpus or --max-jobs fall below the present use.",
+                "--below-use");
     }
 
     /// {@return what the options name; the rest is null}

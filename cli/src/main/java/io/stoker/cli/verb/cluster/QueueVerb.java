@@ -50,7 +50,7 @@ public final class QueueVerb {
                 change("resume", "Resume paused queues.", Queues::resume, "open"),
                 change(
                         "delete",
-                        "Delete queues that no job and no schedule uses.",
+                        "Delete queues that no job, schedule or service uses.",
                         Queues::delete,
                         "deleted"));
     }

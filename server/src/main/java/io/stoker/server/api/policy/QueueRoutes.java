@@ -87,7 +87,7 @@ public final class QueueRoutes implements ResourceApi {
                 Route.delete(
                                 "/api/v1/queues/{name}",
                                 TAG,
-                                "Deletes a queue that no job and no schedule uses",
+                                "Deletes a queue that no job, schedule or service uses",
                                 this::delete)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .replies(Queue.class),

@@ -64,6 +64,7 @@ class IdempotencyFilterTest {
                         "/api/v1/jobs/{id}/console",
                         "/api/v1/consoles/{id}",
                         "/api/v1/routing/caller",
+                        "/api/v1/backup/failure",
                         "/api/v1/keys",
                         "/api/v1/gateways/{name}/usage");
         assertThat(posts(Route.Idempotency.BY_HANDLER))
