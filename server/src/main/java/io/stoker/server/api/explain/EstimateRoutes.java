@@ -28,6 +28,7 @@ import io.stoker.server.cost.Costs;
 import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
+import io.stoker.server.http.ForkTurns;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemException;

@@ -1,10 +1,5 @@
-package io.stoker.server.api.explain;
+package io.stoker.server.http;
 
-import io.stoker.server.http.Problem;
-import io.stoker.server.http.ProblemCode;
-import io.stoker.server.http.ProblemException;
-import io.stoker.server.http.Reply;
-import io.stoker.server.http.Request;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
