@@ -149,7 +149,7 @@ class RealisticBenchmarkTest {
             delimiter = ';',
             value = {
                 "mixes=gpus,; mixes: expected one of gpus|host|topology|tenants",
-                "policies=fast; policies: expected one of priority|easy|multifactor|shares|conservative, found fast",
+                "policies=fast; policies: expected one of default|priority|easy|multifactor|shares|conservative, found fast",
                 "nodes=8; nodes: expected 32 to 100000, found 8",
                 "nodes=125; growth: expected at most 3",
                 "limitSeconds=0; limitSeconds: expected 1 to 86400, found 0"
