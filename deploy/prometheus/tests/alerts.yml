@@ -51,26 +51,6 @@ tests:
     promql_expr_test:
       - {eval_time: 10m, expr: *firing, exp_samples: []}
       - {eval_time: 12m, expr: *firing, exp_samples: [{labels: '{alertname="StokerJournalDamaged"}', value: 1}]}
-  - name: StokerBackupFailed
-    interval: 1m
-    input_series:
-      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
-      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c1"}', values: 0x90}
-      - {series: 'stoker_backup_timestamp_seconds{outcome="incomplete",instance="c1"}', values: 0x14 900x75}
-      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c2"}', values: 0x29 1800x5}
-    promql_expr_test:
-      - {eval_time: 14m, expr: *firing, exp_samples: []}
-      - {eval_time: 27m, expr: *firing, exp_samples: [{labels: '{alertname="StokerBackupFailed"}', value: 1}]}
-      - {eval_time: 80m, expr: *firing, exp_samples: []}
-  - name: StokerBackupOverdue
-    interval: 5m
-    input_series:
-      - {series: 'stoker_leader{instance="c1"}', values: 1x620}
-      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c1"}', values: 0x620}
-      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c2"}', values: 0x11 3600x5}
-    promql_expr_test:
-      - {eval_time: 2910m, expr: *firing, exp_samples: []}
-      - {eval_time: 50h, expr: *firing, exp_samples: [{labels: '{alertname="StokerBackupOverdue"}', value: 1}]}
   - name: StokerTargetDown
     interval: 1m
     input_series:
@@ -100,6 +80,26 @@ tests:
     promql_expr_test:
       - {eval_time: 10m, expr: *firing, exp_samples: []}
       - {eval_time: 14m, expr: *firing, exp_samples: [{labels: '{alertname="StokerHistoryBacklogHigh"}', value: 1}]}
+  - name: StokerBackupFailed
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c1"}', values: 0x90}
+      - {series: 'stoker_backup_timestamp_seconds{outcome="incomplete",instance="c1"}', values: 0x14 900x75}
+      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c2"}', values: 0x29 1800x5}
+    promql_expr_test:
+      - {eval_time: 14m, expr: *firing, exp_samples: []}
+      - {eval_time: 27m, expr: *firing, exp_samples: [{labels: '{alertname="StokerBackupFailed"}', value: 1}]}
+      - {eval_time: 80m, expr: *firing, exp_samples: []}
+  - name: StokerBackupOverdue
+    interval: 5m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x620}
+      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c1"}', values: 0x620}
+      - {series: 'stoker_backup_timestamp_seconds{outcome="complete",instance="c2"}', values: 0x11 3600x5}
+    promql_expr_test:
+      - {eval_time: 2910m, expr: *firing, exp_samples: []}
+      - {eval_time: 50h, expr: *firing, exp_samples: [{labels: '{alertname="StokerBackupOverdue"}', value: 1}]}
   - name: StokerAuthFailures
     interval: 1m
     input_series:
