@@ -33,6 +33,8 @@ if command -v zip >/dev/null && [[ $machine = x86_64 || $machine = aarch64 ]]; t
         zip -qd "$jar" '*.so' '*.dll' '*.dylib' -x "*/Linux*/$machine/*" "linux/${machine/x86_64/amd64}/*"
     done
     zip -qd "$payload"/lib/ratis-thirdparty-misc-*.jar 'META-INF/native/*' -x "*_${machine/aarch64/aarch_64}.so"
+    # Only a browser's debugger reads source maps.
+    for jar in "$payload"/lib/{chart.js,lit-html,redoc}-*.jar; do zip -qd "$jar" '*.map'; done
 fi
 # jdeps also asks for java.desktop, which only unused corners of libraries need.
 modules=java.base,java.naming,java.net.http,java.sql,jdk.jfr,jdk.management,jdk.unsupported,jdk.net,jdk.zipfs,jdk.jcmd
