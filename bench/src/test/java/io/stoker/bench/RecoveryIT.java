@@ -97,6 +97,8 @@ class RecoveryIT {
         Map<String, Object> row =
                 onlyRow(
                         "realistic-live",
+                        // A new cluster preempts nothing.
+                        "policy=multifactor",
                         "nodes=64",
                         "queued=300",
                         "backlog=low",
