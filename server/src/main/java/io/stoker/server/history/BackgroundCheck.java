@@ -40,6 +40,7 @@ final class BackgroundCheck implements Runnable {
             int generation = file.generation();
             if (writer.opened()
                     && writer.failure().isEmpty()
+                    && !writer.correctsSums()
                     && (generation != checked || System.nanoTime() - dueNanos > 0)) {
                 check(generation);
                 checked = generation;
@@ -55,7 +56,7 @@ final class BackgroundCheck implements Runnable {
         }
         try (Connection connection = database.connect()) {
             ProgressHandler.setHandler(connection, 100, new Pace(generation));
-            SqliteFile.findDamage(connection).map(SqliteFile::corrupt).ifPresent(file::failed);
+            writer.correctSums(generation, SqliteFile.check(connection));
         } catch (SQLException failed) {
             if (!ended(generation)) {
                 LOG.warn("the history could not be reread: {}", database.explain(failed));

@@ -89,7 +89,16 @@ final class Database {
                 throw notMigrated(failed);
             }
         }
-        return connect();
+        Connection connection = connect();
+        try {
+            if (!config.shared()) {
+                RowChecksums.keep(connection);
+            }
+            return connection;
+        } catch (SQLException failed) {
+            close(connection);
+            throw failed;
+        }
     }
 
     /// Flyway's own advice is for those who run Flyway.
@@ -280,10 +289,17 @@ final class Database {
                     case SQLException sql -> String.valueOf(sql.getSQLState());
                     default -> "";
                 };
+        String damaged =
+                " damaged: restore a backup, or move %s away to begin a new history"
+                        .formatted(config.file());
+        if (cause instanceof RowChecksums.Mismatch) {
+            return "; the file is%s. To keep its rows as they are, run in it with sqlite3: %s"
+                    .formatted(damaged, RowChecksums.ACCEPT);
+        }
         return switch (state) {
-            case "SQLITE_NOTADB", "SQLITE_CORRUPT" ->
-                    "; the file is damaged: restore a backup, or move %s away to begin a new history"
-                            .formatted(config.file());
+            case "SQLITE_NOTADB", "SQLITE_CORRUPT" -> "; the file is" + damaged;
+            // SQLite stores the tables' definitions as text, without a checksum.
+            case "SQLITE_ERROR" -> "; the file may be" + damaged;
             case "SQLITE_READONLY", "SQLITE_CANTOPEN" ->
                     "; let the controller's user write to %s and its folder"
                             .formatted(config.file());

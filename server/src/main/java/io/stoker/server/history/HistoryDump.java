@@ -20,7 +20,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -31,17 +30,6 @@ import java.util.zip.GZIPOutputStream;
 /// ```
 public final class HistoryDump implements AutoCloseable {
 
-    private static final List<String> TABLES =
-            List.of(
-                    "progress",
-                    "jobs",
-                    "job_records",
-                    "attempts",
-                    "faults",
-                    "removed_nodes",
-                    "usage_sums",
-                    "gaps",
-                    "job_texts");
     private static final int ROWS_AT_ONCE = 200;
     private static final int USAGE_COLUMNS_BEFORE_V3 = 14;
     private static final int NUMBER = 0;
@@ -63,10 +51,8 @@ public final class HistoryDump implements AutoCloseable {
     public static HistoryDump of(StateImage image, HistoryConfig config) {
         Database database = new Database(config);
         try (Connection first = database.migrate()) {
-            Optional<String> damage =
-                    config.shared() ? Optional.empty() : SqliteFile.findDamage(first);
-            if (damage.isPresent()) {
-                throw SqliteFile.corrupt(damage.get());
+            if (!config.shared()) {
+                SqliteFile.check(first);
             }
             if (Tables.progress(first).cluster().isEmpty()) {
                 throw new SQLException(config + " is empty");
@@ -123,7 +109,7 @@ public final class HistoryDump implements AutoCloseable {
         GZIPOutputStream zipped = new GZIPOutputStream(target, 1 << 16);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(zipped, 1 << 16));
         out.writeInt(Database.VERSION);
-        for (String table : TABLES) {
+        for (String table : Tables.NAMES) {
             try (Statement statement = connection.createStatement()) {
                 statement.setFetchSize(ROWS_AT_ONCE);
                 // A shared database may be ahead of this controller, and the restored journal goes
@@ -184,9 +170,10 @@ public final class HistoryDump implements AutoCloseable {
                                     .formatted(file, version));
                 }
                 new Sql("delete from progress").run(connection);
-                for (String table :
-                        version == 1 ? TABLES.subList(0, TABLES.indexOf("job_texts")) : TABLES) {
-                    load(in, table, connection);
+                for (String table : Tables.NAMES) {
+                    if (version > 1 || !table.equals("job_texts")) {
+                        load(in, table, connection);
+                    }
                 }
             }
             new Sql("update progress set cluster = ?", cluster).run(connection);

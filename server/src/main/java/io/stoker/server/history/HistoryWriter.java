@@ -6,11 +6,13 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ final class HistoryWriter implements Runnable {
     private final Map<Integer, String> removedNodes = new ConcurrentHashMap<>();
     private volatile boolean opened;
     private volatile String failure = "";
+    private volatile @Nullable Corrections corrections;
     private long storedIndex;
     private long probedNanos = System.nanoTime();
     private long pruneAt;
@@ -52,6 +55,9 @@ final class HistoryWriter implements Runnable {
 
     /// How far the database was when it was opened.
     private Tables.Position found = new Tables.Position(0, 0);
+
+    /// @param generation of the file that they were computed from
+    private record Corrections(int generation, List<Sql> statements) {}
 
     HistoryWriter(
             HistoryConfig config,
@@ -164,6 +170,7 @@ final class HistoryWriter implements Runnable {
 
     /// {@return whether the next step can follow at once if there is work}
     private boolean step(Connection connection) throws SQLException {
+        writeCorrections(connection);
         // Followers keep their backlog until the leader has written it, for the case that it never
         // does.
         boolean writes = recorder.leads() || !config.shared();
@@ -196,6 +203,28 @@ final class HistoryWriter implements Runnable {
             finish(task, connection);
         }
         return writes;
+    }
+
+    /// Hands over the result of [RowChecksums#compare], because only this thread writes.
+    void correctSums(int generation, List<Sql> statements) {
+        corrections = statements.isEmpty() ? null : new Corrections(generation, statements);
+    }
+
+    /// {@return whether corrections wait} Another check would compute the same ones again.
+    boolean correctsSums() {
+        return corrections != null;
+    }
+
+    private void writeCorrections(Connection connection) throws SQLException {
+        if (corrections instanceof Corrections(int generation, List<Sql> statements)) {
+            if (generation == file.generation()) {
+                for (Sql statement : statements) {
+                    statement.run(connection);
+                }
+                connection.commit();
+            }
+            corrections = null;
+        }
     }
 
     /// A new command with an index that the database has already shows that the journal went back.

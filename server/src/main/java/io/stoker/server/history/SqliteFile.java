@@ -32,7 +32,7 @@ final class SqliteFile {
 
     private List<Stamp> released = List.of();
     private Stamp damaged = Stamp.MISSING;
-    private String damage = "";
+    private @Nullable SQLException damage;
 
     /// @param key the inode
     private record Stamp(String key, long bytes, FileTime modified) {
@@ -120,13 +120,15 @@ final class SqliteFile {
 
     /// Notes a failure of any connection.
     void failed(Throwable cause) {
-        if (cause instanceof SQLiteException sqlite) {
-            int code = sqlite.getResultCode().code & 0xff;
-            if (code == SQLiteErrorCode.SQLITE_CORRUPT.code
-                    || code == SQLiteErrorCode.SQLITE_NOTADB.code) {
-                suspect = true;
-            }
+        if (isDamage(cause)) {
+            suspect = true;
         }
+    }
+
+    static boolean isDamage(Throwable cause) {
+        int code = cause instanceof SQLiteException sqlite ? sqlite.getResultCode().code & 0xff : 0;
+        return code == SQLiteErrorCode.SQLITE_CORRUPT.code
+                || code == SQLiteErrorCode.SQLITE_NOTADB.code;
     }
 
     /// {@return whether damage was seen, and [#verify] has not passed since}
@@ -140,22 +142,31 @@ final class SqliteFile {
             return;
         }
         Stamp now = stamp("");
-        if (!now.equals(damaged)) {
-            damage = findDamage(connection).orElse("");
-            damaged = damage.isEmpty() ? Stamp.MISSING : now;
+        if (damage != null && now.equals(damaged)) {
+            throw damage;
         }
-        if (!damage.isEmpty()) {
-            throw corrupt(damage);
+        try {
+            check(connection);
+        } catch (SQLException found) {
+            damage = isDamage(found) ? found : null;
+            damaged = now;
+            throw found;
         }
+        damage = null;
         suspect = false;
     }
 
-    /// {@return the first fault in the pages, tables and indexes}
-    static Optional<String> findDamage(Connection connection) throws SQLException {
-        return new Sql("pragma integrity_check(1)")
-                .rows(connection, row -> row.getString(1)).stream()
-                        .filter(finding -> !finding.equals("ok"))
-                        .findFirst();
+    /// Throws at the first fault in the pages, tables, indexes and values.
+    ///
+    /// @return what [RowChecksums#compare] does
+    static List<Sql> check(Connection connection) throws SQLException {
+        for (String finding :
+                new Sql("pragma integrity_check(1)").rows(connection, row -> row.getString(1))) {
+            if (!finding.equals("ok")) {
+                throw corrupt(finding);
+            }
+        }
+        return RowChecksums.compare(connection);
     }
 
     static SQLException corrupt(String finding) {

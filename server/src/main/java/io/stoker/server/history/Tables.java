@@ -16,6 +16,19 @@ import java.util.Map;
 /// Turns entries into rows, and writes them in the caller's transaction.
 final class Tables {
 
+    /// In the order of a backup.
+    static final List<String> NAMES =
+            List.of(
+                    "progress",
+                    "jobs",
+                    "job_records",
+                    "attempts",
+                    "faults",
+                    "removed_nodes",
+                    "usage_sums",
+                    "gaps",
+                    "job_texts");
+
     private static final String KEEP = "on conflict do nothing";
     private static final int DELETED_AT_ONCE = 5_000;
 

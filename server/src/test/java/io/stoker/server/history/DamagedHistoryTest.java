@@ -8,16 +8,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.StateImage;
 import io.stoker.raft.Backup;
+import io.stoker.server.TestWaits;
 import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -132,7 +136,83 @@ class DamagedHistoryTest {
         }
     }
 
-    /// SQLite has no checksums, so it misses a changed value that no index holds.
+    private List<String> rows() throws SQLException {
+        List<String> all = new ArrayList<>();
+        try (Connection connection = new Database(config).connect()) {
+            for (String table : Tables.NAMES) {
+                String columns =
+                        String.join(
+                                " || ",
+                                new Sql("select name from pragma_table_info(?)", table)
+                                        .rows(
+                                                connection,
+                                                row -> "quote(" + row.getString(1) + ")"));
+                all.addAll(
+                        new Sql("select %s from %s".formatted(columns, table))
+                                .rows(connection, row -> row.getString(1)));
+            }
+        }
+        return all;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FLIP", "ZERO_BLOCK"})
+    void damageChangesNoRowOrIsRefused(FileDamage damage) throws SQLException, IOException {
+        StateImage image = fill(END);
+        List<String> intact = rows();
+        byte[] bytes = Files.readAllBytes(file);
+        int mismatches = 0;
+        for (int seed = 0; seed < 150; seed++) {
+            Files.write(file, bytes);
+            damage.apply(file, file, new Random(seed));
+            try (HistoryDump _ = HistoryDump.of(image, config)) {
+                assertThat(rows()).as("seed %d", seed).isEqualTo(intact);
+            } catch (HistoryUnavailableException refused) {
+                assertThat(refused).as("seed %d", seed).hasMessageContaining("move " + file);
+                mismatches += refused.getMessage().contains(RowChecksums.ACCEPT) ? 1 : 0;
+            }
+        }
+        if (damage == FileDamage.FLIP) {
+            assertThat(mismatches).isPositive();
+        }
+    }
+
+    private void runAsOperator(String statement) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(config.url())) {
+            new Sql(statement).run(connection);
+        }
+    }
+
+    private boolean sumsAreCurrent() throws SQLException {
+        try (Connection connection = new Database(config).connect()) {
+            return RowChecksums.compare(connection).isEmpty();
+        }
+    }
+
+    @Test
+    void anOperatorsChangeIsNoDamageAndAFlippedBitInItIs() throws Exception {
+        StateImage image = fill(END);
+        runAsOperator("update attempts set message = 'of an operator' where number = 1");
+        assertThat(sumsAreCurrent()).isFalse();
+        try (Replica replica = new Replica(config, image)) {
+            TestWaits.await().until(this::sumsAreCurrent);
+            assertThat(replica.history.up()).isTrue();
+        }
+        String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Files.writeString(
+                file,
+                bytes.replace("of an operator", "of an opdrator"),
+                StandardCharsets.ISO_8859_1);
+
+        try (Replica replica = new Replica(config, image)) {
+            replica.until(() -> replica.history.failure().contains("table attempts"));
+            assertThatThrownBy(replica::usage).hasMessageContaining(RowChecksums.ACCEPT);
+            runAsOperator(RowChecksums.ACCEPT);
+            replica.until(replica.history::up);
+            assertAgreesWithState(replica.written());
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"TRUNCATE", "DELETE", "OLDER_COPY"})
     void aStoppedControllersFileIsFilledOrRefused(FileDamage damage) throws IOException {
