@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -66,7 +67,7 @@ public final class SetupCache {
             return Optional.empty();
         }
         var key = new SetupKey(job, worker.files(), work, variables);
-        Path entry = top.resolve(key.compute(command.get(), image, ofRank));
+        Path entry = undamaged(key.compute(command.get(), image, ofRank));
         link(worker, entry, job.user());
         if (!image.isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
             variables.put("STOKER_SETUP_CONTAINED", "1");
@@ -80,6 +81,19 @@ public final class SetupCache {
             worker.explain("setup: not cached, because " + unshared.get());
         }
         return Optional.of(entry);
+    }
+
+    /// Workers may still run from a damaged entry, so it stays until it is pruned.
+    private Path undamaged(String name) {
+        Path entry = top.resolve(name);
+        for (int next = 2; isDamaged(entry); next++) {
+            entry = top.resolve(name + "." + next);
+        }
+        return entry;
+    }
+
+    private static boolean isDamaged(Path entry) {
+        return Files.exists(entry.resolve("damaged"), LinkOption.NOFOLLOW_LINKS);
     }
 
     private synchronized void link(WorkerDirectory worker, Path entry, String user)
@@ -161,12 +175,11 @@ public final class SetupCache {
 
     /// {@return whether a worker has ended before its `setup` succeeded}
     public static boolean unfinished(WorkerDirectory worker) {
-        return Files.exists(
-                worker.temporary().resolve(".in-setup"), java.nio.file.LinkOption.NOFOLLOW_LINKS);
+        return Files.exists(worker.temporary().resolve(".in-setup"), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /// Deletes entries that no worker uses: those that are too old, and others while all are too
-    /// large.
+    /// Deletes entries that no worker uses: those that are too old or damaged, and others while all
+    /// are too large.
     ///
     /// @param runs whether the worker with this directory name starts or runs, at the time of the
     ///   call
@@ -181,6 +194,7 @@ public final class SetupCache {
             var target = Cleanup.Target.ofCache(entry, (from, to) -> moveIfUnused(from, to, runs));
             long usedAt = entry.toFile().lastModified();
             if (Cleanup.expired(usedAt, space.keepMillis(), now)
+                    || isDamaged(entry)
                     || entry.getFileName().toString().startsWith(Cleanup.REMOVED)) {
                 target.deleter().delete("unused");
             } else {

@@ -15,28 +15,67 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Keeps a [WitnessState] in one file. The file is synced, because other nodes rely on this node's
-/// extensions also after it lost power.
-///
-/// @param bootId this boot of the machine; stored times mean nothing in another one
-public record WitnessStore(Path file, String bootId) {
+/// Keeps a [WitnessState] in a file. The file is synced, because other nodes rely on this node's
+/// extensions also after it lost power. A second copy stands in for a damaged, missing or older
+/// file. One writer.
+public final class WitnessStore {
+    private static final Logger LOG = LoggerFactory.getLogger(WitnessStore.class);
+
     /// The file begins with a checksum as field 15, a `fixed32`, which earlier releases skip.
     private static final byte CHECKSUM_TAG = 15 << 3 | 5;
 
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
+    private final Path file;
+    private final Path copy;
+    private final String bootId;
+    private long saves;
+
+    /// @param bootId this boot of the machine; stored times mean nothing in another one
+    public WitnessStore(Path file, String bootId) {
+        this.file = file;
+        this.copy = Path.of(file + "-copy");
+        this.bootId = bootId;
+    }
+
+    public Path file() {
+        return file;
+    }
+
+    private static Optional<WitnessFile> readIntact(Path path) throws IOException {
+        try {
+            return Optional.of(WitnessFile.parseFrom(checked(Files.readAllBytes(path))));
+        } catch (NoSuchFileException | InvalidProtocolBufferException unusable) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<WitnessFile> newest() throws IOException {
+        Optional<WitnessFile> first = readIntact(file);
+        Optional<WitnessFile> second = readIntact(copy);
+        saves = second.map(WitnessFile::getSaves).orElse(0L);
+        // An earlier release does not count its saves, and leaves the copy behind.
+        if (first.filter(one -> one.getSaves() == 0 || one.getSaves() >= saves).isPresent()) {
+            saves = Math.max(saves, first.get().getSaves());
+            return first;
+        }
+        if (second.isPresent()) {
+            LOG.warn("{} is damaged, missing or old, and its copy is used; check the disk", file);
+        } else if (Files.exists(file)) {
+            throw new IOException(
+                    file + " is damaged; delete it, and the leader assigns witnesses again");
+        }
+        return second;
+    }
+
     /// {@return the stored state, or that of a first start}
     public WitnessState load(long now) throws IOException {
-        WitnessFile stored;
-        try {
-            stored = WitnessFile.parseFrom(checked(Files.readAllBytes(file)));
-        } catch (NoSuchFileException first) {
+        WitnessFile stored = newest().orElse(null);
+        if (stored == null) {
             return WitnessState.fresh("");
-        } catch (InvalidProtocolBufferException damaged) {
-            throw new IOException(
-                    file + " is damaged; delete it, and the leader assigns witnesses again",
-                    damaged);
         }
         boolean sameBoot = stored.getBootId().equals(bootId);
         long longest = now + NodeLease.PLANNED_STOP_MILLIS;
@@ -64,6 +103,7 @@ public record WitnessStore(Path file, String bootId) {
         WitnessFile.Builder out =
                 WitnessFile.newBuilder()
                         .setBootId(bootId)
+                        .setSaves(++saves)
                         .setContact(state.contact())
                         .setNodeId(state.nodeId())
                         .setVersion(state.version())
@@ -79,8 +119,9 @@ public record WitnessStore(Path file, String bootId) {
                     .setSerial(grant.serial())
                     .setUntil(grant.until());
         }
-        AtomicFile.secret(file)
-                .writeDurably(next -> Files.write(next, sealed(out.build().toByteArray())));
+        byte[] bytes = sealed(out.build().toByteArray());
+        AtomicFile.secret(file).writeDurably(next -> Files.write(next, bytes));
+        AtomicFile.secret(copy).write(next -> Files.write(next, bytes));
     }
 
     private static byte[] sealed(byte[] message) {

@@ -9,6 +9,8 @@
 #   done        the setup has succeeded
 #   only-for    the worker that holds a part of the result; others run the setup in an entry of their own
 #   made        what the setup left in a working directory that outlasts the job
+#   checksums   of the files that the setup made; `checked` tells when those of a large entry were last compared
+#   damaged     a file differs from its checksum, so the agent gives later workers a new entry
 #   superseded  the same command has run with other inputs since
 _entry=${STOKER_SETUP_DIR%/*} _worker=${STOKER_NOTIFY%/*} _own=$STOKER_TMPDIR/.setup
 _say() { echo "stoker: setup: $*" >&2; }
@@ -125,6 +127,32 @@ _run() {
     fi
 }
 
+# Programs write to logs, locks and the index of git while they only read. BusyBox cannot list a name with a line feed.
+_record_checksums() (
+    cd "$STOKER_SETUP_DIR" || exit
+    find . -type f ! -name '*.log' ! -name '*.lock' ! -path '*/.git/index' ! -path '*
+*' -exec md5sum {} + >"$_entry/checksums" || rm -f "$_entry/checksums"
+    _size=$(du -sk .)
+    [ "${_size%%[!0-9]*}" -le 16384 ] || true >"$_entry/checked"
+) 2>/dev/null
+
+# Only one worker a day reads a large entry.
+_is_intact() {
+    [ ! -e "$_entry/damaged" ] || return
+    [ -s "$_entry/checksums" ] || return 0
+    if [ -e "$_entry/checked" ]; then
+        [ -n "$(find "$_entry/checked" -mtime +0)" ] || return 0
+        true >"$_entry/checked"
+        _say "comparing this node's cache with its checksums, as one job does each day"
+    fi
+    _changed=$(cd "$STOKER_SETUP_DIR" && LC_ALL=C md5sum -c "$_entry/checksums" 2>/dev/null | grep -v ': OK$' | head -n 1)
+    [ -n "$_changed" ] || return 0
+    _changed=${_changed#./}
+    _say "$STOKER_SETUP_DIR/${_changed%: *} is not as the setup left it; check the disk, and that no job writes there"
+    true >"$_entry/damaged"
+    return 1
+}
+
 _fill() {
     trap '' USR1 USR2
     _try=0
@@ -136,11 +164,13 @@ _fill() {
         mkdir -p "$_own/told"
         _say "$1"
         chmod -R u+rwx "$STOKER_SETUP_DIR" 2>/dev/null
-        rm -rf "$STOKER_SETUP_DIR" "$_entry/only-for" "$_entry/superseded" && mkdir "$STOKER_SETUP_DIR" || exit 126
+        rm -rf "$STOKER_SETUP_DIR" "$_entry/only-for" "$_entry/superseded" "$_entry/checksums" "$_entry/checked" &&
+            mkdir "$STOKER_SETUP_DIR" || exit 126
         _run
         _code=$?
         true >"$_entry/ended.$_try"
         [ "$_code" = 0 ] || exit "$_code"
+        [ "$_entry" = "$_own" ] || [ -e "$_entry/only-for" ] || _record_checksums
         # After a loss of power the mark must not be there without the files.
         [ "$_entry" = "$_own" ] || sync -f "$_entry" 2>/dev/null || sync
         true >"$_entry/done" || exit 126
@@ -201,12 +231,15 @@ elif [ ! -e "$_own/ready" ]; then
     if [ -e "$_entry/done" ] && [ ! -e "$_entry/only-for" ] && _is_empty; then
         if [ -e "$_entry/superseded" ] || _lost_a_file; then rm -f "$_entry/done"; fi
     fi
+    if [ -e "$_entry/done" ] && ! _is_intact; then true >"$_own/used"; fi
     _require "running once for this node, in $STOKER_SETUP_DIR"
     if _is_for_another || _lost_a_file || { [ -e "$_entry/superseded" ] && [ -s "$_entry/made" ] && [ ! -e "$_own/told" ]; }; then true >"$_own/used"; fi
 fi
 if [ -e "$_own/used" ]; then
+    _why="only \$STOKER_SETUP_DIR is cached and this setup needs files outside it"
+    [ ! -e "$_entry/damaged" ] || _why="this node's cache has changed"
     _move_to "$_own"
-    _require "running again, because only \$STOKER_SETUP_DIR is cached and this setup needs files outside it"
+    _require "running again, because $_why"
 elif mkdir "$_own/told" 2>/dev/null; then
     _say "skipped, using this node's cache $STOKER_SETUP_DIR"
 fi

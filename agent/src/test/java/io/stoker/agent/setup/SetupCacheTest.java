@@ -12,12 +12,15 @@ import io.stoker.model.Workload;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
 import io.stoker.spec.text.ShellText;
+import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cache of `setup`, with its script in a real shell.
@@ -121,6 +125,41 @@ class SetupCacheTest {
         assertThat(start(second).waitFor()).isZero();
 
         assertThat(second.log()).endsWith("has tool\n");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void runsAgainWhenAFileIsDamaged(FileDamage damage) throws Exception {
+        String setup = "echo run >>count; seq 500 >\"$STOKER_SETUP_DIR/tool\"";
+        String program = "seq 500 | cmp - \"$STOKER_SETUP_DIR/tool\"";
+        Worker first = worker(setup);
+        run(first, data, program);
+        Path tool = first.entry().resolve("files/tool");
+        Files.writeString(tool.resolveSibling("added"), "by a job");
+        assertThat(run(worker(setup), data, program)).contains("skipped");
+        damage.apply(tool, Files.writeString(data.resolve("older"), "1\n"), new Random(1));
+
+        assertThat(run(worker(setup), data, program))
+                .contains(tool + " is not as the setup left it", "running again");
+        assertThat(run(worker(setup), data, program)).contains("running once");
+        assertThat(run(worker(setup), data, program)).contains("skipped");
+        assertThat(data.resolve("count")).hasContent("run\nrun\nrun");
+    }
+
+    @Test
+    void aLargeEntryIsComparedOnceADay() throws Exception {
+        String setup = "head -c 17000000 /dev/urandom >\"$STOKER_SETUP_DIR/tool\"";
+        Worker first = worker(setup);
+        run(first, data, "true");
+        assertThat(run(worker(setup), data, "true"))
+                .contains("skipped")
+                .doesNotContain("comparing");
+        FileDamage.FLIP.apply(first.entry().resolve("files/tool"), data, new Random(1));
+        Files.setLastModifiedTime(
+                first.entry().resolve("checked"),
+                FileTime.fromMillis(System.currentTimeMillis() - DAY_MILLIS - 1_000));
+
+        assertThat(run(worker(setup), data, "true")).contains("comparing", "running again");
     }
 
     @Test

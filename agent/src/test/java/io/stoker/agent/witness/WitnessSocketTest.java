@@ -1,6 +1,7 @@
 package io.stoker.agent.witness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.LeaseMessage;
@@ -10,6 +11,7 @@ import io.stoker.model.Order;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.testing.FileDamage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -67,14 +69,24 @@ class WitnessSocketTest {
         assertThat(new WitnessStore(file, "next boot").load(10).grants())
                 .containsExactly(new WitnessState.Grant(3, 9, 10 + NodeLease.PLANNED_STOP_MILLIS));
 
-        for (int seed = 0; seed < 60; seed++) {
-            new WitnessStore(file, "boot").save(state);
-            FileDamage.values()[seed % 3].apply(file, file, new Random(seed));
-            try {
-                assertThat(new WitnessStore(file, "boot").load(10)).isEqualTo(state);
-            } catch (IOException refused) {
-                assertThat(refused).hasMessageContaining(file + " is damaged; delete it");
-            }
+        Path copy = folder.resolve("witnesses-copy");
+        for (int seed = 0; seed < 100; seed++) {
+            var store = new WitnessStore(file, "boot");
+            store.save(store.load(10).withContact("earlier"));
+            Path older = Files.write(folder.resolve("older"), Files.readAllBytes(file));
+            store.save(state);
+            FileDamage.values()[seed % 5].apply(seed < 80 ? file : copy, older, new Random(seed));
+
+            assertThat(new WitnessStore(file, "boot").load(10))
+                    .as("seed %d", seed)
+                    .isEqualTo(state);
         }
+
+        Files.writeString(file, "bad");
+        Files.writeString(copy, "bad");
+        assertThatThrownBy(() -> new WitnessStore(file, "boot").load(10))
+                .hasMessageContaining(file + " is damaged; delete it");
+        Files.delete(file);
+        assertThat(new WitnessStore(file, "boot").load(10).version()).isZero();
     }
 }
