@@ -108,7 +108,7 @@ check_archive() {
   stoker=$installed/bin/stoker
   while IFS=: read -r page link; do
     [[ -e ${page%/*}/${link#](} ]] || fail "$page links to ${link#](}, which the archive lacks"
-  done < <(grep -roE --include='*.md' '\]\([^)#:]+[)#]' "$installed" --exclude-dir=builds | sed 's/.$//')
+  done <<<"$(grep -roE --include='*.md' '\]\([^)#:]+[)#]' "$installed" --exclude-dir=builds | sed 's/.$//')"
   if git rev-parse -q --verify HEAD >/dev/null 2>&1; then
     "$stoker" --version | grep -qE ', commit [0-9a-f]{8}' || fail "--version names no commit"
   fi
