@@ -73,8 +73,8 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
         for (int i = 0; i < items.size(); i++) {
             session.out()
                     .print(
-                            (shown + i == 0 ? "\n" : ",\n")
-                                    + JsonWriter.pretty(items.get(i)).replaceAll("(?md)^", "    "));
+                            (shown + i == 0 ? "\n    " : ",\n    ")
+                                    + JsonWriter.pretty(items.get(i)).replace("\n", "\n    "));
         }
     }
 

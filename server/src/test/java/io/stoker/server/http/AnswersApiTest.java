@@ -8,6 +8,8 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.server.TestWaits;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +86,48 @@ class AnswersApiTest {
                                 .at("/position/queue")
                                 .asInt())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void laterPagesOfTheLineKeepItsOrderForAMinute() {
+        run(ada, "{\"run\":\"x\",\"gpus\":4}");
+        String job = "{\"run\":\"x\",\"gpus\":1,\"priority\":\"%s\"}";
+        long next = door.submit(ada, job.formatted("normal"));
+        long low = door.submit(ada, job.formatted("low"));
+        String line = "/api/v1/jobs?sort=position&limit=1";
+        String second =
+                line + "&continue=" + door.get(ben, line).json().at("/metadata/continue").asText();
+
+        long urgent = door.submit(ada, job.formatted("high"));
+
+        assertThat(firstId(second)).isEqualTo(low);
+        cluster.skip(Duration.ofSeconds(61));
+        assertThat(firstId(second)).isEqualTo(next);
+        assertThat(firstId(line)).isEqualTo(urgent);
+    }
+
+    private long firstId(String list) {
+        return door.get(ben, list).json().at("/items/0/metadata/id").asLong();
+    }
+
+    @Test
+    void pagesListEachWaitingTaskOnce() {
+        long array = run(ada, "{\"run\":\"x\",\"gpus\":4,\"array\":\"0-5\"}");
+        long last = door.submit(ada, "{\"run\":\"x\",\"gpus\":4,\"held\":true}");
+        String list = "/api/v1/jobs?state=PENDING&waitingTasks=each&sort=metadata.id&limit=2";
+
+        List<Long> ids = new ArrayList<>();
+        for (String path = list; !path.isEmpty(); ) {
+            JsonNode page = door.get(ben, path).json();
+            page.get("items").forEach(item -> ids.add(item.at("/metadata/id").asLong()));
+            assertThat(page.at("/metadata/total").asInt()).isEqualTo(6);
+            assertThat(page.at("/metadata/remainingItemCount").asInt()).isEqualTo(6 - ids.size());
+            JsonNode token = page.at("/metadata/continue");
+            path = token.isTextual() ? list + "&continue=" + token.asText() : "";
+        }
+
+        assertThat(ids)
+                .containsExactly(array + 2, array + 3, array + 4, array + 5, array + 6, last);
     }
 
     @Test

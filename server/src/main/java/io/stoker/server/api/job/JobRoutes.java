@@ -62,6 +62,7 @@ import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.ServiceFile;
 import io.stoker.spec.jobfile.WorkflowFile;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -75,6 +76,7 @@ public final class JobRoutes implements ResourceApi {
     private static final int MAX_JOBS_PER_TICK = 500;
     private static final long PATIENCE_MILLIS = 60_000;
     private static final long MOST_PATIENCE_MILLIS = 3_600_000;
+    private static final long KEEP_LINE_MILLIS = 60_000;
 
     private final Asking asking;
     private final JobRequeues requeues;
@@ -83,6 +85,10 @@ public final class JobRoutes implements ResourceApi {
     private final Views views;
     private final ForkTurns turns;
     private final EventShape events;
+    private volatile SoftReference<Line> newestLine = new SoftReference<>(null);
+
+    /// The waiting jobs in the scheduler's order.
+    private record Line(long at, List<Long> ids) {}
 
     public JobRoutes(
             Asking asking,
@@ -301,14 +307,22 @@ public final class JobRoutes implements ResourceApi {
     }
 
     private Reply list(Request request) {
-        return request.query().value("sort").filter("position"::equals).isPresent()
-                ? turns.take(request, () -> listInLine(request))
-                : new JobList(views, controller.now()).page(request.query());
+        long now = controller.now();
+        if (request.query().value("sort").filter("position"::equals).isEmpty()) {
+            return new JobList(views, now).page(request.query());
+        }
+        // Finding the order forks the whole state, so later pages keep that of a first page.
+        return request.query().value("continue").isPresent()
+                        && newestLine.get() instanceof Line line
+                        && now - line.at() < KEEP_LINE_MILLIS
+                ? new JobList(views, now).inLine(request.query(), line.ids())
+                : turns.take(request, () -> listInLine(request));
     }
 
     private Reply listInLine(Request request) {
         long now = controller.now();
         List<Long> line = Advisor.over(Asking.await(controller.image()), now).line();
+        newestLine = new SoftReference<>(new Line(now, line));
         return new JobList(views, now).inLine(request.query(), line);
     }
 

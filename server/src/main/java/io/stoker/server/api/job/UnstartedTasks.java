@@ -56,31 +56,29 @@ record UnstartedTasks(Views views, List<JobImage> arrays, boolean grouped) {
         return array.tasks().orElseThrow().left();
     }
 
-    /// {@return the ids of the items, ascending}
-    private LongStream ids() {
-        return arrays.stream().flatMapToLong(this::ids);
+    /// {@return the ids of the items above `id`, ascending}
+    private LongStream idsAfter(long id) {
+        return arrays.stream().flatMapToLong(array -> idsAfter(id, array));
     }
 
-    private LongStream ids(JobImage array) {
+    private LongStream idsAfter(long id, JobImage array) {
         Places left = left(array);
         int first = left.firstWithout();
-        return IntStream.range(
-                        first, grouped ? first + 1 : array.spec().array().orElseThrow().count())
+        int end = grouped ? first + 1 : array.spec().array().orElseThrow().count();
+        long next = id + 1 - ArrayTask.numberOf(array.id(), 0);
+        return IntStream.range(Math.max(first, Math.clamp(next, 0, end)), end)
                 .filter(place -> !left.contains(place))
                 .mapToLong(place -> ArrayTask.numberOf(array.id(), place));
     }
 
     Listing.Counts addTo(Listing.Counts counts, long afterId) {
-        long before = ids().filter(id -> id <= afterId).count();
+        long after = idsAfter(afterId).count();
         return new Listing.Counts(
-                counts.before() + before, counts.after() + ids().count() - before);
+                counts.before() + idsAfter(0).count() - after, counts.after() + after);
     }
 
     Stream<JobImage> after(long id, int max) {
-        return ids().filter(one -> one > id)
-                .limit(max)
-                .mapToObj(views::anyJob)
-                .flatMap(Optional::stream);
+        return idsAfter(id).limit(max).mapToObj(views::anyJob).flatMap(Optional::stream);
     }
 
     /// {@return the item, with the indices that it stands for if it is the first of a group}
@@ -92,7 +90,7 @@ record UnstartedTasks(Views views, List<JobImage> arrays, boolean grouped) {
         return arrays.stream()
                 .filter(array ->
                         array.id() == task.arrayId()
-                                && ids(array).anyMatch(id -> id == metadata.id()))
+                                && idsAfter(0, array).anyMatch(id -> id == metadata.id()))
                 .findFirst()
                 .map(array ->
                         JobBuilder.builder(job)
