@@ -121,6 +121,13 @@ public final class Reasons {
         return find(keys.of(spec, sorted(avoidNodes), spec.priority()), Optional.empty());
     }
 
+    /// {@return the jobs and arrays whose reason may differ from that of others of their shape}
+    public Set<Long> namedJobs() {
+        Set<Long> named = new LinkedHashSet<>(setAside.keySet());
+        blocked.forEach(one -> named.add(one.jobId()));
+        return named;
+    }
+
     private static List<Integer> sorted(List<Integer> nodes) {
         return nodes.isEmpty() ? List.of() : nodes.stream().distinct().sorted().toList();
     }

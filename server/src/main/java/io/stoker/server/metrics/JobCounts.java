@@ -5,6 +5,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.feature.PodJob;
+import io.stoker.server.view.ReasonCounts;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ final class JobCounts {
     }
 
     final Map<String, Sums> byQueue = new LinkedHashMap<>();
-    final NavigableMap<Long, JobImage> waiting = new TreeMap<>();
+    final ReasonCounts reasons = new ReasonCounts();
     final NavigableMap<Long, Holder> holders = new TreeMap<>();
 
     /// By id.
@@ -74,7 +75,7 @@ final class JobCounts {
 
     /// {@return how many waiting jobs this stands for}: an array stands for its tasks that have no
     /// record of their own.
-    static int waiting(JobImage job) {
+    private static int waiting(JobImage job) {
         return job.tasks()
                 .map(tasks -> job.spec().array().orElseThrow().count() - tasks.left().size())
                 .orElse(job.state() == JobState.PENDING ? 1 : 0);
@@ -91,7 +92,11 @@ final class JobCounts {
         }
         if (tasks > 0) {
             countWaiting(sums, job, sign * tasks);
-            waiting.compute(job.id(), (_, _) -> sign > 0 ? job : null);
+            if (sign > 0) {
+                reasons.add(job, tasks);
+            } else {
+                reasons.remove(job.id());
+            }
         }
         // A node may have changed since, so what was added is remembered.
         Holder holder = sign > 0 ? holder(views, job) : holders.remove(job.id());

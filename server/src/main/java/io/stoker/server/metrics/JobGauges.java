@@ -3,12 +3,10 @@ package io.stoker.server.metrics;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
-import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
 import io.stoker.server.view.Views;
 import java.lang.ref.SoftReference;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
@@ -122,14 +120,8 @@ final class JobGauges {
         queueInfo.show();
     }
 
-    /// Reasons change with each scheduling cycle, so they are not kept.
     private void showReasons(Views views, JobCounts counts) {
-        Map<String, Map<String, Integer>> byQueue = new LinkedHashMap<>();
-        counts.waiting.values().stream()
-                .limit(MOST_REASONS)
-                .forEach(job ->
-                        byQueue.computeIfAbsent(job.spec().queue(), _ -> new LinkedHashMap<>())
-                                .merge(reason(views, job), JobCounts.waiting(job), Integer::sum));
+        Map<String, Map<String, Integer>> byQueue = counts.reasons.count(views, MOST_REASONS);
         counts.byQueue.forEach((queue, sums) -> {
             int others = sums.states[JobState.PENDING.ordinal()];
             for (var reason : byQueue.getOrDefault(queue, Map.of()).entrySet()) {
@@ -164,15 +156,6 @@ final class JobGauges {
                     jobs, pending, pendingGpus, largestGang, oldest, held, depth, allocated
                 }) {
             gauge.clear();
-        }
-    }
-
-    private static String reason(Views views, JobImage job) {
-        try {
-            return views.reason(job).code();
-        } catch (RuntimeException moved) {
-            // The scheduler's queue is soft state that may change under the look-up.
-            return "NotEvaluated";
         }
     }
 

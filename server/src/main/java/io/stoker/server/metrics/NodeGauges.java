@@ -8,6 +8,7 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.Realm;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
@@ -17,12 +18,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Nodes and GPUs as they stand at a scrape.
 final class NodeGauges {
 
     /// Above this many nodes the series per node are left out.
     private static final int MOST_NODES = 2_000;
+
+    private static final List<String> POOLS =
+            Stream.of(Realm.values()).map(NodeGauges::word).toList();
+    private static final List<String> STATES =
+            Stream.of(NodeState.values()).map(NodeGauges::word).toList();
 
     private final Gauge gpus;
     private final Gauge nodes;
@@ -126,11 +133,12 @@ final class NodeGauges {
         Map<Kind, Sums> kinds = new LinkedHashMap<>();
         Map<Integer, long[]> energyBefore = energySeen;
         energySeen = HashMap.newHashMap(energyBefore.size());
+        Map<String, Map<String, int[]>> byPoolAndState = new LinkedHashMap<>();
         int total = views.nodes().size();
         for (NodeImage node : views.nodes()) {
-            String pool = word(node.spec().realm());
-            nodes.labelValues(pool, state(node)).inc();
-            agents.labelValues(pool).inc(node.state() == NodeState.LOST ? 0 : 1);
+            String pool = POOLS.get(node.spec().realm().ordinal());
+            byPoolAndState.computeIfAbsent(pool, _ -> new LinkedHashMap<>())
+                    .computeIfAbsent(state(node), _ -> new int[1])[0]++;
             if (total <= MOST_NODES) {
                 String type =
                         node.spec().gpus().isEmpty()
@@ -147,11 +155,19 @@ final class NodeGauges {
             energySeen.put(node.id(), seen);
             telemetry(views.telemetry(node.id()), ofGpu, seen);
         }
+        byPoolAndState.forEach(this::showNodes);
         info.show();
         faults(views);
         double seconds = lookedAt == 0 ? 0 : Math.max(0, now - lookedAt) / 1000.0;
         lookedAt = now;
         kinds.forEach((kind, sums) -> show(kind, sums, seconds));
+    }
+
+    private void showNodes(String pool, Map<String, int[]> byState) {
+        byState.forEach((state, count) -> {
+            nodes.labelValues(pool, state).set(count[0]);
+            agents.labelValues(pool).inc(state.equals(word(NodeState.LOST)) ? 0 : count[0]);
+        });
     }
 
     /// {@return the sums that each of the node's GPUs was added to}
@@ -231,7 +247,9 @@ final class NodeGauges {
     }
 
     private static String state(NodeImage node) {
-        return node.state() == NodeState.UP && node.drained() ? "drained" : word(node.state());
+        return node.state() == NodeState.UP && node.drained()
+                ? "drained"
+                : STATES.get(node.state().ordinal());
     }
 
     private static String gpuState(NodeImage node, int gpu) {

@@ -568,6 +568,9 @@ public final class ViewStore implements Views {
 
     @Override
     public List<WorkerWait> workerWaits(int nodeId) {
+        if (waits.of(nodeId).isEmpty()) {
+            return List.of();
+        }
         // A report can be older than its worker's end, as on a former leader.
         return waits.of(nodeId).stream()
                 .filter(one ->

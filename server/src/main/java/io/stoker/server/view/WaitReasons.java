@@ -10,6 +10,7 @@ import io.stoker.model.Pool;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.feature.PodJob;
+import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.Map;
 import java.util.Optional;
@@ -66,11 +67,30 @@ record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues
                 return resuming.get();
             }
         }
+        return ofShape(job, queues, views.lastCycle());
+    }
+
+    /// {@return whether nothing in the job's image comes before [#ofShape]} A pool or a cycle may
+    /// still name the job itself.
+    static boolean goesByShape(JobImage job) {
+        return job.state() == JobState.PENDING
+                && job.tasks().isEmpty()
+                && job.spec().task().isEmpty()
+                && job.heldBy().isEmpty()
+                && !PodJob.waits(job.spec())
+                && job.pausedUntil() == 0
+                && job.spec().dependencies().isNone()
+                && job.claim().isEmpty()
+                && stopping(job) == 0;
+    }
+
+    static PendingReason ofShape(
+            JobImage job, Map<String, QueueSpec> queues, Optional<CycleReport> lastCycle) {
         QueueSpec queue = queues.get(job.spec().queue());
         if (queue != null && queue.paused()) {
             return new PendingReason.QueuePaused(queue.name());
         }
-        return views.lastCycle()
+        return lastCycle
                 .flatMap(cycle -> cycle.reasonFor(job.id(), job.spec(), job.avoidNodes()))
                 .orElseGet(PendingReason.NotEvaluated::new);
     }
