@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The controller's decisions on one agent's stream: registration, heartbeats, reports, witnesses
 /// and planned stops. Wire format and certificates are the host's.
@@ -84,7 +85,29 @@ public final class AgentProtocol {
     }
 
     /// What the agent has described, and as much of it as its workers allowed.
-    private record Offer(NodeSpec described, NodeSpec proposed) {}
+    private static final class Offer {
+        private final NodeSpec described;
+        private final NodeSpec proposed;
+
+        /// The node's description in the state, once it was found to have all of this.
+        private volatile @Nullable NodeSpec appliedIn;
+
+        Offer(NodeSpec described, NodeSpec proposed) {
+            this.described = described;
+            this.proposed = proposed;
+        }
+
+        @SuppressWarnings("ReferenceEquality") // Each heartbeat would compare all GPUs.
+        boolean isAppliedIn(NodeSpec current) {
+            if (appliedIn == current) {
+                return true;
+            }
+            boolean applied =
+                    described.equals(proposed) && HardwareChanges.sameHardware(described, current);
+            appliedIn = applied ? current : null;
+            return applied;
+        }
+    }
 
     /// The controller, as one stream uses it.
     public interface Controller {
@@ -321,14 +344,13 @@ public final class AgentProtocol {
     }
 
     private void applyDeferred(Offer one, NodeImage image) {
-        if (one.described().equals(one.proposed())
-                && HardwareChanges.sameHardware(one.described(), image.spec())) {
+        if (one.isAppliedIn(image.spec())) {
             return;
         }
         controller.read(state -> {
-            NodeSpec next = HardwareChanges.accepted(one.described(), state, _ -> true);
+            NodeSpec next = HardwareChanges.accepted(one.described, state, _ -> true);
             if (state.node(image.id()) instanceof Node node
-                    && !(next.equals(one.proposed())
+                    && !(next.equals(one.proposed)
                             && HardwareChanges.sameHardware(next, node.spec()))) {
                 agent.refuse(
                         "register_again",

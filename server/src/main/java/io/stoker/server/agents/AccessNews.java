@@ -20,7 +20,10 @@ final class AccessNews {
     void tell(
             Optional<Trust> trust, List<String> apis, boolean knowsAccess, Consumer<ToAgent> send) {
         boolean newTrust = isNew(trust);
-        if (knowsAccess && (newTrust || !apis.equals(toldApis))) {
+        if (!newTrust && apis.equals(toldApis)) {
+            return; // Storing the same again at each heartbeat would make work for the collector.
+        }
+        if (knowsAccess) {
             var access = ClusterAccess.newBuilder().addAllApis(apis);
             trust.ifPresent(now ->
                     access.setAuthorities(now.publishedPem())

@@ -388,7 +388,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
         tellAccess();
         shell.viewStore().heard(id, shell.now());
         news.hear(id, message);
-        List<WorkerWait> waits = WorkerWaitCodec.decode(message.getSlow());
+        List<WorkerWait> waits =
+                message.hasSlow() ? WorkerWaitCodec.decode(message.getSlow()) : List.of();
         shell.viewStore().waits().report(node.get(), waits);
         if (message.hasSlow()) {
             protocol.waiting(waits);
