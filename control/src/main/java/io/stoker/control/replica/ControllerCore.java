@@ -302,6 +302,13 @@ public final class ControllerCore {
         }
     }
 
+    /// If the cycle at `now` has placed a large gang, runs `requests` and appends their commands
+    /// before the plan, so that they are answered before the gang is applied. To the brain, they
+    /// came just before the cycle, and so they must have the time `now`.
+    public void beforeLargePlan(long now, Runnable requests) {
+        proposals.beforeLargePlan(now, requests, (id, why) -> reply(id, null, why));
+    }
+
     /// Sends this turn's replies and appends its commands. The host updates its views first, so
     /// that a client sees what its reply tells of.
     public void flush() {

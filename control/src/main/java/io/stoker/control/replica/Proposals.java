@@ -12,6 +12,9 @@ final class Proposals {
     /// high fixed cost.
     private static final int MIN_CONCURRENT_BATCH = 64;
 
+    /// A larger gang takes milliseconds to apply.
+    private static final int LARGE_GANG_WORKERS = 512;
+
     private final ControllerCore.Host host;
     private final int maxCommands;
     private final int maxInFlight;
@@ -40,6 +43,40 @@ final class Proposals {
         commands.clear();
         ids.clear();
         return withdrawn;
+    }
+
+    /// Lets what `others` adds pass a large plan of the time `at`, in an entry of its own if one is
+    /// due. An older plan keeps its place, so that times in the journal do not go back.
+    void beforeLargePlan(long at, Runnable others, BiConsumer<Long, RuntimeException> invalid) {
+        int plan = commands.size() - 1;
+        while (plan >= 0 && !isLargePlan(commands.get(plan), at)) {
+            plan--;
+        }
+        if (plan < 0) {
+            return;
+        }
+        List<Command> later = removeFrom(commands, plan);
+        List<Long> laterIds = removeFrom(ids, plan);
+        others.run();
+        if (commands.size() > plan) {
+            flush(invalid);
+        }
+        commands.addAll(later);
+        ids.addAll(laterIds);
+    }
+
+    private static boolean isLargePlan(Command command, long at) {
+        return command instanceof Command.CommitPlan plan
+                && plan.at() == at
+                && plan.plan().placements().stream()
+                        .anyMatch(gang -> gang.workers().size() > LARGE_GANG_WORKERS);
+    }
+
+    private static <T> List<T> removeFrom(List<T> list, int first) {
+        List<T> tail = list.subList(first, list.size());
+        List<T> removed = List.copyOf(tail);
+        tail.clear();
+        return removed;
     }
 
     void appendEnded() {

@@ -79,12 +79,13 @@ public record PlanNotes(
         FreeIndex free = state.free();
         ChoiceReader reader = new ChoiceReader(state, policy, now);
         int mark = free.mark();
+        int left = Math.min(MOST_CHOICES, plan.placements().size());
         for (GangPlacement gang : plan.placements()) {
-            if (choices.size() == MOST_CHOICES) {
-                break;
-            }
             Optional<PendingJob> job = state.pending().job(gang.jobId());
             choices.put(gang.jobId(), reader.read(gang, job));
+            if (--left == 0) {
+                break; // Only a later gang's choice reads what this one takes.
+            }
             for (Allocation worker : gang.workers()) {
                 free.occupy(worker);
             }

@@ -324,6 +324,9 @@ final class JobMetrics implements Views.EventListener {
         Set<String> racks = new HashSet<>();
         Set<String> blocks = new HashSet<>();
         for (Allocation worker : workers) {
+            if (blocks.size() > 1) {
+                break;
+            }
             nodes.add(worker.nodeId());
             Optional<NodeImage> node = views.node(worker.nodeId());
             blocks.add(node.map(one -> one.spec().block()).orElse(""));

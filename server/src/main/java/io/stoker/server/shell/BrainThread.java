@@ -30,14 +30,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -54,14 +51,15 @@ import org.slf4j.LoggerFactory;
 /// Other threads only post to the inbox and read [ViewStore], so the state has one writer and needs
 /// no lock. The thread never waits for the disk or the network: it hands commands to the journal,
 /// which posts them back once they are committed. On a large cluster, callers' requests go before
-/// planning ([PlanningPace]), nodes' reports ([ReportBatches]) and a gang's orders ([OrderSlices]).
+/// planning ([PlanningPace]), nodes' reports ([ReportBatches]) and a gang's orders ([OrderSlices]),
+/// and heartbeats are handled together ([Inbox]).
 ///
 /// A command that throws is skipped: the thread waits for the state before it, and goes on from
 /// there. Any other failure completes `broken`, fails the open requests and ends the thread,
 /// because a state that may be half changed must not be served.
 final class BrainThread {
     private static final Logger LOG = LoggerFactory.getLogger(BrainThread.class);
-    private static final int MOST_MESSAGES_PER_TURN = 4_096;
+    private static final long COLLECT_HEARTBEATS_NANOS = 20_000_000;
     private static final long RECOVERY_CHECK_MILLIS = 100;
     private static final long REPORT_POLL_NANOS = 2_000_000;
     private static final int NODES_PREPARED_PER_TURN = 64;
@@ -77,11 +75,7 @@ final class BrainThread {
     volatile LongFunction<Optional<StateImage>> stateBefore = _ -> Optional.empty();
 
     private final ShellConfig config;
-
-    /// Not a blocking queue, at whose lock the journal and agents would wait behind requests.
-    private final Queue<Message> inbox = new ConcurrentLinkedQueue<>();
-
-    private final Semaphore posted = new Semaphore(0);
+    private final Inbox inbox = new Inbox();
     private final AtomicInteger waiting = new AtomicInteger();
     private final Thread thread;
 
@@ -155,8 +149,7 @@ final class BrainThread {
         if (message instanceof Message.Lead lead) {
             elected = lead.leads();
         }
-        inbox.add(message);
-        posted.release();
+        inbox.post(message);
     }
 
     void read(Consumer<ClusterState> reader) {
@@ -262,6 +255,17 @@ final class BrainThread {
         reports.admit(System.nanoTime(), one -> ask(now, one));
     }
 
+    private void admitCallers(long now) {
+        inbox.takeCallers().forEach(one -> askOfCaller(now, one));
+    }
+
+    private void askOfCaller(long now, Message.Ask ask) {
+        if (isLarge()) {
+            reports.callerSeen(System.nanoTime());
+        }
+        ask(now, ask);
+    }
+
     private void endTurn(long now) {
         admitReports(now);
         deferredNanos = 0;
@@ -281,6 +285,7 @@ final class BrainThread {
         if (due) {
             BrainTimes.sinceIfLong(began, times.plan);
             pace.ran();
+            core.beforeLargePlan(now, () -> admitCallers(now));
         }
         publish(now);
     }
@@ -310,13 +315,10 @@ final class BrainThread {
         if (orders.hasMore() || views.hasMoreToShow()) {
             nanos = 0;
         }
-        if (posted.tryAcquire(
+        inbox.take(
+                batch,
                 reports.isEmpty() ? nanos : Math.min(nanos, REPORT_POLL_NANOS),
-                TimeUnit.NANOSECONDS)) {
-            do {
-                batch.add(inbox.remove());
-            } while (batch.size() < MOST_MESSAGES_PER_TURN && posted.tryAcquire());
-        }
+                isLarge() ? COLLECT_HEARTBEATS_NANOS : 0);
     }
 
     private void handle(long now, Message message) throws InterruptedException {
@@ -327,12 +329,7 @@ final class BrainThread {
                 admitReports(now);
                 lead(m);
             }
-            case Message.Ask m when m.ofCaller() -> {
-                if (isLarge()) {
-                    reports.callerSeen(System.nanoTime());
-                }
-                ask(now, m);
-            }
+            case Message.Ask m when m.ofCaller() -> askOfCaller(now, m);
             case Message.Ask m -> {
                 reports.add(m);
                 admitReports(now);

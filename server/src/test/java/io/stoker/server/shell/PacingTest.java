@@ -2,18 +2,22 @@ package io.stoker.server.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.Input;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
+import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class PacingTest {
     private static final long MILLI = 1_000_000;
@@ -66,6 +70,53 @@ class PacingTest {
                     .hasSize(nodes)
                     .allMatch(node -> node.heldMilli().equals(List.of(1_000)));
         }
+    }
+
+    @Test
+    @Timeout(60)
+    void heartbeatsCollectUntilAnotherMessageComesOrTheTimeIsOver() throws InterruptedException {
+        long hour = TimeUnit.HOURS.toNanos(1);
+        var inbox = new Inbox();
+        var batch = new ArrayList<Message>();
+        var heartbeat = new Message.ForBrain(new Input.Heartbeat(1));
+        inbox.post(heartbeat);
+        inbox.take(batch, hour, MILLI);
+        assertThat(batch).containsExactly(heartbeat);
+
+        batch.clear();
+        inbox.post(heartbeat);
+        Thread taker = Thread.currentThread();
+        Thread.startVirtualThread(() -> {
+            TestWaits.await().until(() -> taker.getState() == Thread.State.TIMED_WAITING);
+            inbox.post(new Message.AppendDone());
+        });
+        inbox.take(batch, hour, hour);
+        assertThat(batch).containsExactly(heartbeat, new Message.AppendDone());
+
+        batch.clear();
+        for (int i = 0; i <= Inbox.MAX_BATCH; i++) {
+            inbox.post(new Message.AppendDone());
+        }
+        inbox.take(batch, hour, hour);
+        batch.clear();
+        inbox.take(batch, hour, hour);
+        assertThat(batch).as("what a full batch has left").hasSize(1);
+    }
+
+    @Test
+    void onlyCallersAreTakenOutOfTurn() throws InterruptedException {
+        var inbox = new Inbox();
+        var report =
+                new Message.Ask(Command.FreeMemory::new, false, false, new CompletableFuture<>());
+        var caller =
+                new Message.Ask(Command.FreeMemory::new, false, true, new CompletableFuture<>());
+        List.of(report, caller, new Message.AppendDone()).forEach(inbox::post);
+
+        assertThat(inbox.takeCallers()).containsExactly(caller);
+
+        var batch = new ArrayList<Message>();
+        inbox.take(batch, 0, 0);
+        assertThat(batch).containsExactly(report, new Message.AppendDone());
     }
 
     @Test
