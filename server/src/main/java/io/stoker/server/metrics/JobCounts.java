@@ -5,15 +5,17 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.feature.PodJob;
-import io.stoker.server.view.ReasonCounts;
 import io.stoker.server.view.Views;
+import io.stoker.server.wait.ChangedJobs;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Sums of each queue's jobs, kept from one scrape to the next. Images are immutable, so only a job
 /// with another image is counted again. One scrape at a time.
@@ -45,32 +47,51 @@ final class JobCounts {
     final ReasonCounts reasons = new ReasonCounts();
     final NavigableMap<Long, Holder> holders = new TreeMap<>();
 
-    /// By id.
-    private List<JobImage> counted = List.of();
+    private Map<Long, JobImage> counted = new HashMap<>();
+    private Optional<ChangedJobs.Mark> mark = Optional.empty();
 
     void update(Views views) {
-        List<JobImage> jobs = new ArrayList<>(counted.size());
-        int at = 0;
-        for (JobImage job : views.jobs()) {
-            while (at < counted.size()
-                    && !isSame(counted.get(at), job)
-                    && counted.get(at).id() <= job.id()) {
-                count(views, counted.get(at++), -1);
-            }
-            if (at < counted.size() && isSame(counted.get(at), job)) {
-                at++;
-            } else {
-                count(views, job, 1);
-            }
-            jobs.add(job);
+        Optional<ChangedJobs> changes = views.changedJobs();
+        Optional<ChangedJobs.Mark> before = mark;
+        // Taken first, so that the next scrape sees what changes during this one.
+        mark = changes.map(ChangedJobs::mark);
+        changes.flatMap(all -> before.flatMap(all::since))
+                .ifPresentOrElse(ids -> update(views, ids), () -> updateAll(views));
+    }
+
+    private void update(Views views, long[] ids) {
+        for (long id : ids) {
+            // Views.job would also find the tasks that have no record.
+            JobImage job =
+                    views.jobsAfter(id - 1, false)
+                            .findFirst()
+                            .filter(one -> one.id() == id)
+                            .orElse(null);
+            replace(views, job == null ? counted.remove(id) : counted.put(id, job), job);
         }
-        counted.subList(at, counted.size()).forEach(gone -> count(views, gone, -1));
-        counted = jobs;
+    }
+
+    private void updateAll(Views views) {
+        Map<Long, JobImage> left = counted;
+        counted = HashMap.newHashMap(left.size());
+        for (JobImage job : views.jobs()) {
+            replace(views, left.remove(job.id()), job);
+            counted.put(job.id(), job);
+        }
+        left.values().forEach(gone -> count(views, gone, -1));
     }
 
     @SuppressWarnings("ReferenceEquality") // Comparing the fields would cost more than counting.
-    private static boolean isSame(JobImage one, JobImage other) {
-        return one == other;
+    private void replace(Views views, @Nullable JobImage before, @Nullable JobImage after) {
+        if (before == after) {
+            return;
+        }
+        if (before != null) {
+            count(views, before, -1);
+        }
+        if (after != null) {
+            count(views, after, 1);
+        }
     }
 
     /// {@return how many waiting jobs this stands for}: an array stands for its tasks that have no

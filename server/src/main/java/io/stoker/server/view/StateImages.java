@@ -28,6 +28,7 @@ import io.stoker.model.health.DeferredDrain;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserUse;
+import io.stoker.server.wait.ChangedJobs;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -51,6 +52,7 @@ final class StateImages {
     final ConcurrentHashMap<String, Long> externalIds = new ConcurrentHashMap<>();
     final ConcurrentHashMap<String, Integer> nodeNames = new ConcurrentHashMap<>();
     volatile Map<UserAccounts.Key, UserUse> userUses = new ConcurrentHashMap<>();
+    final ChangedJobs changes = new ChangedJobs();
     final MovingJobs moving = new MovingJobs();
     volatile PolicySpec policy = PolicySpec.DEFAULT;
     volatile AccessBook access = AccessBook.of(AccessImage.NONE);
@@ -93,6 +95,7 @@ final class StateImages {
 
     private void show(JobImage job) {
         jobs.put(job.id(), job);
+        changes.add(job.id());
         moving.show(job);
         job.spec().externalId().ifPresent(id -> externalIds.put(id, job.id()));
     }
@@ -249,6 +252,7 @@ final class StateImages {
             } else {
                 JobImage gone = jobs.remove(id);
                 if (gone != null) {
+                    changes.add(id);
                     gone.spec().externalId().ifPresent(externalIds::remove);
                 }
             }

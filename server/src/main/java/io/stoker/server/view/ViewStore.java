@@ -40,6 +40,7 @@ import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
 import io.stoker.server.view.Views.GpuReading;
 import io.stoker.server.view.Views.Recorded;
+import io.stoker.server.wait.ChangedJobs;
 import io.stoker.server.wait.Waiters;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -409,6 +410,11 @@ public final class ViewStore implements Views {
     @Override
     public Collection<JobImage> jobs() {
         return shown.jobs.values();
+    }
+
+    @Override
+    public Optional<ChangedJobs> changedJobs() {
+        return Optional.of(shown.changes);
     }
 
     @Override

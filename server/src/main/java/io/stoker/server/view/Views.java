@@ -42,6 +42,7 @@ import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
+import io.stoker.server.wait.ChangedJobs;
 import io.stoker.server.wait.Waiters;
 import java.util.Collection;
 import java.util.Comparator;
@@ -129,6 +130,11 @@ public interface Views {
 
     /// {@return all jobs, by ascending id}
     Collection<JobImage> jobs();
+
+    /// {@return which of [#jobs] have changed; empty in the views of a caller}
+    default Optional<ChangedJobs> changedJobs() {
+        return Optional.empty();
+    }
 
     /// {@return the jobs after `id`, which need not exist, in the given order; reading some of them
     /// does not visit the rest}

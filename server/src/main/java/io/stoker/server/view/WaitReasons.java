@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Finds why a job waits, from the views.
-record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues) {
+public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues) {
 
     PendingReason reason(JobImage job) {
         if (job.tasks().isPresent() && !job.state().terminal()) {
@@ -72,7 +72,7 @@ record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues
 
     /// {@return whether nothing in the job's image comes before [#ofShape]} A pool or a cycle may
     /// still name the job itself.
-    static boolean goesByShape(JobImage job) {
+    public static boolean goesByShape(JobImage job) {
         return job.state() == JobState.PENDING
                 && job.tasks().isEmpty()
                 && job.spec().task().isEmpty()
@@ -84,7 +84,7 @@ record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues
                 && stopping(job) == 0;
     }
 
-    static PendingReason ofShape(
+    public static PendingReason ofShape(
             JobImage job, Map<String, QueueSpec> queues, Optional<CycleReport> lastCycle) {
         QueueSpec queue = queues.get(job.spec().queue());
         if (queue != null && queue.paused()) {

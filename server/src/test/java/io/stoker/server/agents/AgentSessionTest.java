@@ -72,6 +72,23 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
     }
 
     @Test
+    void aHeartbeatNoticesADescriptionThatChangedAfterAnEarlierOne() throws Exception {
+        try (var cluster = new TestCluster()) {
+            StreamObserver<FromAgent> stream = register(endpoint(cluster.controller()));
+            var heartbeat = FromAgent.newBuilder().setHeartbeat(Heartbeat.newBuilder()).build();
+            stream.onNext(heartbeat);
+            await(ToAgent::hasHeartbeatSeen);
+
+            NodeSpec larger = NodeSpec.simulated("old", 2, "H100").withRealm(Realm.REAL);
+            cluster.ask(at -> new Command.RegisterNode(at, larger, "first", List.of()));
+            stream.onNext(heartbeat);
+
+            assertThat(await(ToAgent::hasRefused).getRefused().getCode())
+                    .isEqualTo("register_again");
+        }
+    }
+
+    @Test
     void requestsForATunnelAndALogAreRepeatedOnItsNextStream() throws Exception {
         try (var cluster = new TestCluster()) {
             LiveShell shell = cluster.controller();

@@ -1,4 +1,4 @@
-package io.stoker.server.view;
+package io.stoker.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
+import io.stoker.server.view.Views;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;

@@ -1,4 +1,4 @@
-package io.stoker.server.view;
+package io.stoker.server.metrics;
 
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -7,6 +7,8 @@ import io.stoker.model.Pool;
 import io.stoker.model.QueueSpec;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.server.view.Views;
+import io.stoker.server.view.WaitReasons;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Counts waiting jobs by why they wait. Reasons change with each scheduling cycle, so none is
 /// kept; but jobs that the scheduler cannot tell apart share one look-up. One thread at a time.
-public final class ReasonCounts {
+final class ReasonCounts {
 
     /// Beyond this, the groups that are known are forgotten, and new jobs form new ones.
     private static final int MAX_GROUPS = 50_000;
@@ -53,16 +55,16 @@ public final class ReasonCounts {
     private long round;
 
     /// @param jobs how many waiting jobs it stands for
-    public void add(JobImage job, int jobs) {
+    void add(JobImage job, int jobs) {
         waiting.put(job.id(), new Waiting(job, jobs));
     }
 
-    public void remove(long jobId) {
+    void remove(long jobId) {
         waiting.remove(jobId);
     }
 
     /// {@return how many of the `max` oldest jobs wait, by queue and by the reason's code}
-    public Map<String, Map<String, Integer>> count(Views views, int max) {
+    Map<String, Map<String, Integer>> count(Views views, int max) {
         round++;
         Optional<CycleReport> cycle = views.lastCycle();
         Set<Long> named = cycle.map(one -> one.reasons().namedJobs()).orElse(Set.of());
