@@ -142,9 +142,17 @@ public final class JobList {
     Reply inLine(Request.Query query, List<Long> line) {
         List<JobImage> all = views.jobs().stream().filter(JobShape::waits).toList();
         Set<Long> recorded = all.stream().map(JobImage::id).collect(Collectors.toSet());
+        NavigableMap<Long, Long> lastTasks = new TreeMap<>();
+        for (JobImage job : all) {
+            if (job.tasks().isPresent()) {
+                int count = job.spec().array().orElseThrow().count();
+                lastTasks.put(job.id(), ArrayTask.numberOf(job.id(), count - 1));
+            }
+        }
         Map<Long, Integer> places = new HashMap<>();
-        line.forEach(
-                id -> places.putIfAbsent(recorded.contains(id) ? id : arrayOf(id), places.size()));
+        line.forEach(id ->
+                places.putIfAbsent(
+                        recorded.contains(id) ? id : arrayOf(id, lastTasks), places.size()));
         JobFilter filter = JobFilter.of(query, TimeRange.of(query, now), views);
         List<JobImage> waiting =
                 all.stream()
@@ -159,8 +167,11 @@ public final class JobList {
     }
 
     /// A task that has never started has no record, and is listed as its array.
-    private long arrayOf(long id) {
-        return views.job(id).flatMap(job -> job.spec().task()).map(ArrayTask::arrayId).orElse(id);
+    ///
+    /// @param lastTasks the id of each waiting array's last task, by the array's id
+    private static long arrayOf(long id, NavigableMap<Long, Long> lastTasks) {
+        Map.Entry<Long, Long> array = lastTasks.floorEntry(id);
+        return array != null && id <= array.getValue() ? array.getKey() : id;
     }
 
     private Reply page(Request.Query query, Source source) {
