@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// renews its reservation right after a start, not at the turn of the next long job. That matters
 /// only if a preemption lies between the two.
 ///
-/// All other plain lanes, also those of queues with limits, skip their [IdleTurns].
+/// All other plain lanes, also those of queues with limits, skip their [IdleTurns], and those
+/// without GPUs also the turns after the [LastStart].
 final class LaneFeed {
     /// Lanes up to this size try each shape, which then has a reason of its own.
     static final int SMALL_LANE = 16;
@@ -57,7 +58,7 @@ final class LaneFeed {
 
     private static final int MIN_REVIEWS = 32;
 
-    private static final class Feed {
+    private static final class Feed implements LastStart.Turns {
         private final Lane lane;
         private final Shape first;
         private int position;
@@ -77,6 +78,9 @@ final class LaneFeed {
         private boolean begun;
         private boolean reached;
 
+        /// How many of its shapes stand in line; right where idle turns are skipped.
+        private int inLine;
+
         /// No shape that was left out is within these.
         private Optional<Openings> openings = Optional.empty();
 
@@ -86,6 +90,16 @@ final class LaneFeed {
         private Feed(Lane lane) {
             this.lane = lane;
             this.first = lane.first().shape();
+        }
+
+        @Override
+        public Lane lane() {
+            return lane;
+        }
+
+        @Override
+        public boolean hasTurnsLeft() {
+            return inLine > 0 || !begun;
         }
     }
 
@@ -99,6 +113,7 @@ final class LaneFeed {
     private final List<Feed> others = new ArrayList<>();
     private final Set<Shape> ahead = new LinkedHashSet<>();
     private final RuleRefusals refusals;
+    private final LastStart lastStart;
 
     /// The feeds of `others` by queue, until the queue's first turn. Most changes come before that,
     /// and then cost them no review.
@@ -122,6 +137,7 @@ final class LaneFeed {
         this.trial = trial;
         this.line = line;
         this.refusals = new RuleRefusals(cycle);
+        this.lastStart = new LastStart(cycle, guard);
         this.walk = cycle.queue.lanes().nextWalk();
     }
 
@@ -164,7 +180,7 @@ final class LaneFeed {
 
     /// The shapes behind a postponed one must not wait for its turn.
     private void postponed(Shape shape) {
-        Feed feed = Objects.requireNonNull(feeds.get(shape.lane()));
+        Feed feed = feedOf(shape);
         if (feed.offered == shape) {
             offer(feed);
         }
@@ -268,7 +284,7 @@ final class LaneFeed {
 
     /// A shape had a turn.
     void after(Shape shape) {
-        Feed feed = Objects.requireNonNull(feeds.get(shape.lane()));
+        Feed feed = feedOf(shape);
         if (cycle.preemption.isPresent()) {
             afterPreemption(feed, cycle.preemption.get());
         }
@@ -294,6 +310,23 @@ final class LaneFeed {
             offer(feed);
         }
         offerDeferred(feed);
+        if (!others.isEmpty()) {
+            lastStart.after(shape, feeds.values());
+        }
+    }
+
+    /// A shape does not go back in line after its turn.
+    void left(Shape shape) {
+        feedOf(shape).inLine--;
+    }
+
+    private Feed feedOf(Shape shape) {
+        return Objects.requireNonNull(feeds.get(shape.lane()));
+    }
+
+    private void add(Feed feed, Shape shape) {
+        feed.inLine++;
+        line.add(shape);
     }
 
     private OptionalLong window() {
@@ -336,6 +369,7 @@ final class LaneFeed {
             if (!next.continues(feed.skip)) {
                 if (feed.offered != null) {
                     line.withdraw(feed.offered);
+                    feed.inLine--;
                     feed.offered.unjoin();
                     withdrawn.add(feed);
                     feed.position = feed.offeredAt;
@@ -394,18 +428,18 @@ final class LaneFeed {
                 if (complete) {
                     return;
                 }
-                passLongJobs(shape);
+                passLongJobs(feed, shape);
             }
         }
     }
 
-    private void passLongJobs(Shape shape) {
+    private void passLongJobs(Feed feed, Shape shape) {
         if (!line.hadTurn(shape.last()) && shape.join(walk)) {
             cycle.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
             shape.placed().markPassedTooLong();
             skipTooLong(shape);
             if (!shape.placed().atEnd()) {
-                line.add(shape);
+                add(feed, shape);
             }
         }
     }
@@ -468,7 +502,7 @@ final class LaneFeed {
         feed.begun = true;
         feed.offered = null;
         Lane lane = feed.lane;
-        if (trial.waitsBehind(lane.demand()) && !guard.asksForMore()) {
+        if (trial.waitsBehind(lane.demand()) && !guard.asksForMore() || lastStart.ends(lane)) {
             return;
         }
         if (isHopeless(feed)) {
@@ -483,8 +517,9 @@ final class LaneFeed {
                 continue;
             }
             if (feed.wentBack && shape.placed().passed() == 0 && line.hadTurn(shape.head())) {
-                catchUp(shape);
+                catchUp(feed, shape);
             } else if (join(shape)) {
+                feed.inLine++;
                 feed.offered = shape;
                 return;
             }
@@ -550,14 +585,14 @@ final class LaneFeed {
     }
 
     /// A shape that was left out has room now. Its jobs whose turn has gone by were too long.
-    private void catchUp(Shape shape) {
+    private void catchUp(Feed feed, Shape shape) {
         if (!line.hadTurn(shape.last())
                 && TurnWalk.mayBeTried(shape)
                 && shape.demand().target(cycle.free).fitting() >= shape.key().workers()
                 && shape.join(walk)) {
             cycle.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
             shape.placed().markPassedTooLong();
-            line.add(shape);
+            add(feed, shape);
         }
     }
 }

@@ -227,7 +227,7 @@ final class TurnWalk {
         }
         // A reserved start goes before a protected job, which may be waiting for just that place.
         if (trial.waitsBehind(demand) && guard.promisedPlace(shape.head()).isEmpty()) {
-            line.leaves(shape);
+            againOrLeave(shape, false);
             return;
         }
         int before = cycle.placements.size();
@@ -263,6 +263,7 @@ final class TurnWalk {
             line.again(shape);
         } else {
             line.leaves(shape);
+            feed.ifPresent(lazily -> lazily.left(shape));
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LaneFeedTest {
     private static final int EACH_TURN = -1;
@@ -86,6 +87,55 @@ class LaneFeedTest {
                     .isEqualTo(starts(jobs, policy, 1_000, windows))
                     .isEqualTo(starts(jobs, policy, EACH_TURN, windows));
         }
+    }
+
+    /// Forty users with a limit each, so that most jobs have a shape of their own.
+    private static List<GangPlacement> startsOfUsers(long seed, PolicySpec policy, int limit) {
+        Draws draws = Draws.stream(seed, "users");
+        List<PendingJob> jobs = new ArrayList<>();
+        for (int id = 1; id <= 200; id++) {
+            int workers = draws.happens(0.15) ? 2 + draws.below(3) : 1;
+            JobSpec spec = spec(workers, 1 << draws.below(4), draws.between(10, 1_000));
+            spec = spec.toBuilder().user("u" + draws.below(40)).build();
+            jobs.add(new PendingJob(id, spec, 500, 1 + id / 4, List.of()));
+        }
+        var rehearsal = new Rehearsal(Collections.nCopies(6, NodeSpec.simulated("n", 8, "H100")));
+        rehearsal.state.setPolicy(policy);
+        rehearsal.state.define(queue(limit).withUserLimits(0, 2));
+        List<GangPlacement> starts = new ArrayList<>();
+        rehearsal.run(jobs, policy, 60, (_, cycle) -> starts.addAll(cycle.plan().placements()));
+        return starts;
+    }
+
+    @Seeded
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leavingOutTheTurnsAfterTheLastStartChangesNoStart(boolean shares) {
+        PolicySpec policy = Clusters.PLAIN.withBackfill("easy").withUserShare(shares);
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(10)); seed++) {
+            assertThat(startsOfUsers(seed, policy, 0))
+                    .as("seed %d", seed)
+                    .hasSize(200)
+                    .isEqualTo(startsOfUsers(seed, policy, EACH_TURN));
+        }
+    }
+
+    @Test
+    void aFullClusterGivesShortJobsNoTurn() {
+        SchedulerState state =
+                SchedulerState.of(new PendingQueue(Clusters.FIFO), Clusters.eights(1));
+        state.define(queue(0).withUserLimits(0, 1));
+        run(state, 9_000, 500, Clusters.whole(0, 0, 8));
+        for (int id = 1; id <= 2_000; id++) {
+            state.pending().add(Clusters.job(id, spec(1, 1, 5).toBuilder().user("u" + id).build()));
+        }
+
+        CyclePlan cycle =
+                Planner.plan(state, Clusters.PLAIN.withBackfill("easy"), _ -> false, 10, 99);
+
+        assertThat(cycle.report().work()).isLessThan(100 * Cycle.TURN_WORK);
+        assertThat(state.pending().reasonFor(2_000))
+                .containsInstanceOf(PendingReason.Resources.class);
     }
 
     @Seeded
