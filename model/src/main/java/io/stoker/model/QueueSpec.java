@@ -89,6 +89,8 @@ public record QueueSpec(
         name = JobSpec.requireText("queue", name, 128);
         noInherit =
                 noInherit.isEmpty() ? List.of() : noInherit.stream().distinct().sorted().toList();
+        // Each submission asks whether it is open, which the shared instance answers at once.
+        admission = admission.isOpen() ? QueueAdmission.OPEN : admission;
         require("owns", owns.length(), 0, QueueAdmission.MAX_NODES_LENGTH);
         require("weight", weight, 1, MAX_WEIGHT);
         require("tier", tier, 0, QueueTiers.MAX);

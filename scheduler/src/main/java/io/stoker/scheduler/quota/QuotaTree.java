@@ -69,11 +69,11 @@ public final class QuotaTree {
         return Math.max(0, used(node) - node.kept());
     }
 
-    /// {@return whether a branch stays within its quota when a queue in it takes more} Quota that
-    /// is not lent counts neither for nor against the branches above.
-    boolean staysWithin(Node branch, String queue, long gpuMilli) {
+    /// {@return whether a branch stays within its quota when a leaf in it takes more} Quota that is
+    /// not lent counts neither for nor against the branches above.
+    boolean staysWithin(Node branch, Node leaf, long gpuMilli) {
         long more = gpuMilli;
-        for (Node node = leaf(queue); node != branch; node = node.parent()) {
+        for (Node node = leaf; node != branch; node = node.parent()) {
             more = Math.max(0, used(node) + more - node.kept()) - taken(node);
         }
         return more == 0 || used(branch) + more <= branch.quota();

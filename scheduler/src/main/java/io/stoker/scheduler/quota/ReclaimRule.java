@@ -76,7 +76,9 @@ public final class ReclaimRule {
                 return false;
             }
         }
-        return at < here.size() && staysWithin(there.get(at), wanted, counted(wanted));
+        return at < here.size()
+                && wantsQuota(there.getLast(), wanted)
+                && tree.staysWithin(there.get(at), there.getLast(), counted(wanted));
     }
 
     /// {@return whether the queue has starts or claims that cannot be stopped yet}
@@ -125,9 +127,13 @@ public final class ReclaimRule {
     }
 
     private boolean mayReclaim(JobSpec wanted, long gpuMilli) {
-        List<QuotaLayout.Node> line = tree.leaf(wanted.queue()).line();
+        QuotaLayout.Node leaf = tree.leaf(wanted.queue());
+        if (!wantsQuota(leaf, wanted)) {
+            return false;
+        }
+        List<QuotaLayout.Node> line = leaf.line();
         for (int i = 1; i < line.size(); i++) {
-            if (staysWithin(line.get(i), wanted, gpuMilli)) {
+            if (tree.staysWithin(line.get(i), leaf, gpuMilli)) {
                 return true;
             }
         }
@@ -143,10 +149,8 @@ public final class ReclaimRule {
         return may;
     }
 
-    private boolean staysWithin(QuotaLayout.Node branch, JobSpec wanted, long gpuMilli) {
-        return wanted.totalGpuMilli() > 0
-                && tree.takesPart(wanted.queue())
-                && tree.staysWithin(branch, wanted.queue(), gpuMilli);
+    private static boolean wantsQuota(QuotaLayout.Node leaf, JobSpec wanted) {
+        return leaf.takesPart() && wanted.totalGpuMilli() > 0;
     }
 
     /// {@return the gangs that may be stopped for the wanted job: any of them, and as many of them

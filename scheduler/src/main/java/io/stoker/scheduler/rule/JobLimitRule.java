@@ -23,6 +23,9 @@ final class JobLimitRule implements Rule {
         private long gpuMilli;
     }
 
+    /// Never changed.
+    private static final Planned NONE = new Planned();
+
     private final RuleContext context;
     private final boolean perUser;
     private final Map<Owner, Planned> planned = new LinkedHashMap<>();
@@ -59,7 +62,8 @@ final class JobLimitRule implements Rule {
         String name = queue.name();
         String user = run.spec().user();
         Held held = perUser ? context.tenants().held(name, user) : context.tenants().held(name);
-        Planned more = planned(name, run.spec());
+        Planned more =
+                planned.isEmpty() ? NONE : planned.getOrDefault(owner(name, run.spec()), NONE);
         long gpus =
                 held.gpuMilli()
                         + more.gpuMilli
@@ -123,7 +127,10 @@ final class JobLimitRule implements Rule {
     }
 
     private Planned planned(String queue, JobSpec job) {
-        return planned.computeIfAbsent(
-                new Owner(queue, perUser ? job.user() : ""), _ -> new Planned());
+        return planned.computeIfAbsent(owner(queue, job), _ -> new Planned());
+    }
+
+    private Owner owner(String queue, JobSpec job) {
+        return new Owner(queue, perUser ? job.user() : "");
     }
 }

@@ -94,7 +94,7 @@ final class UnusableGpuRule implements Rule {
 
     @Override
     public boolean restrictsPlaces() {
-        return longStops().findAny().isPresent()
+        return !context.running().stopping().isEmpty() && longStops().findAny().isPresent()
                 || unusable.shares().nodesDiffer()
                         && (context.preempts() || context.tenants().quotaLayout().anyCapped());
     }

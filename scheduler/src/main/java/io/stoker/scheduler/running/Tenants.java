@@ -60,6 +60,7 @@ public final class Tenants {
     private long tiersVersion;
     private int withQuota;
     private int withLimit;
+    private int withBudget;
     private long now;
     private Prices prices = Prices.NONE;
     private long halfLifeMillis = PolicySpec.DEFAULT_HALF_LIFE_MILLIS;
@@ -134,6 +135,7 @@ public final class Tenants {
             settle(tenant);
         }
         withLimit += (hasLimit(spec) ? 1 : 0) - (hasLimit(tenant.spec) ? 1 : 0);
+        withBudget += Boolean.compare(hasBudget(spec), hasBudget(tenant.spec));
         withQuota += (spec.hasQuota() ? 1 : 0) - (tenant.spec.hasQuota() ? 1 : 0);
         if (spec.budgetWindowMillis() != tenant.spec.budgetWindowMillis()) {
             tenant.usage.unspend();
@@ -186,6 +188,7 @@ public final class Tenants {
         if (tenant != null) {
             countTiers(tenant.spec, new QueueSpec(queue, false));
             withLimit -= hasLimit(tenant.spec) ? 1 : 0;
+            withBudget -= hasBudget(tenant.spec) ? 1 : 0;
             withQuota -= tenant.spec.hasQuota() ? 1 : 0;
             sharedVersion = ++version;
         }
@@ -247,7 +250,11 @@ public final class Tenants {
 
     /// {@return whether a job's run time decides if the queue admits it}
     public boolean hasBudget(String queue) {
-        return anyLimit() && (spec(queue).hasBudget() || spec(queue).limits().hasBudget());
+        return withBudget > 0 && hasBudget(spec(queue));
+    }
+
+    private static boolean hasBudget(QueueSpec queue) {
+        return queue.hasBudget() || queue.limits().hasBudget();
     }
 
     /// {@return whether any queue has a quota or a limit on borrowing}
@@ -257,6 +264,9 @@ public final class Tenants {
 
     /// {@return the longest window of those queues' budgets, ms}
     public long longestWindow(Predicate<String> wanted) {
+        if (withBudget == 0) {
+            return 0;
+        }
         long longest = 0;
         for (Tenant tenant : queues.values()) {
             long window =

@@ -20,6 +20,12 @@ public interface Arrivals {
     /// @param startAt the start of the run, epoch milliseconds: deadlines count from there
     JobSpec spec(int index, long startAt);
 
+    /// {@return what job `index` takes: thousandths of a GPU times milliseconds}
+    default double work(int index) {
+        JobSpec spec = spec(index, 0);
+        return (double) spec.totalGpuMilli() * spec.time().expectedMillis();
+    }
+
     /// {@return the mix of work that placements shall plan for; empty when they are to learn it
     /// from what they see}
     default Optional<WorkMix> foreseen() {

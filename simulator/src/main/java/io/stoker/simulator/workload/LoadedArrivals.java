@@ -35,8 +35,7 @@ public record LoadedArrivals(ArrivalSource source, double load) implements Arriv
     static double work(Arrivals jobs) {
         double work = 0;
         for (int i = 0; i < jobs.count(); i++) {
-            JobSpec spec = jobs.spec(i, 0);
-            work += (double) spec.totalGpuMilli() * spec.time().expectedMillis();
+            work += jobs.work(i);
         }
         return work;
     }

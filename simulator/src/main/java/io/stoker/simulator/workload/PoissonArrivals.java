@@ -122,8 +122,8 @@ public record PoissonArrivals(
 
         @Override
         public JobSpec spec(int index, long startAt) {
-            Draws draws = Draws.stream(seed + index * 0x9E3779B97F4A7C15L, "workload/job");
-            long duration = Math.max(1, Math.round(plan.duration(draws)));
+            Draws draws = draws(index);
+            long duration = duration(draws);
             JobSizes.Size size = plan.sizes.draw(draws);
             int priority = plan.priorities.get(draws.below(plan.priorities.size()));
             String user = plan.users.get(draws.below(plan.users.size()));
@@ -141,6 +141,23 @@ public record PoissonArrivals(
                     .priority(priority)
                     .user(user)
                     .build();
+        }
+
+        /// Makes only the first draws of [#spec].
+        @Override
+        public double work(int index) {
+            Draws draws = draws(index);
+            long duration = duration(draws);
+            JobSizes.Size size = plan.sizes.draw(draws);
+            return (double) size.workers() * size.gpus().totalMilli() * duration;
+        }
+
+        private Draws draws(int index) {
+            return Draws.stream(seed + index * 0x9E3779B97F4A7C15L, "workload/job");
+        }
+
+        private long duration(Draws draws) {
+            return Math.max(1, Math.round(plan.duration(draws)));
         }
 
         private Draws choice(int index) {
