@@ -104,6 +104,26 @@ class ArrivalsTest {
     }
 
     @Test
+    void knowsAJobsWorkWithoutMakingIt() {
+        Arrivals arrivals =
+                new PoissonArrivals(
+                                100,
+                                30,
+                                10_000,
+                                List.of(1, 4),
+                                List.of(1, 2),
+                                List.of(500),
+                                List.of("ana"))
+                        .arrivals(5, 0);
+
+        for (int i = 0; i < arrivals.count(); i++) {
+            JobSpec job = arrivals.spec(i, 0);
+            assertThat(arrivals.work(i))
+                    .isEqualTo((double) job.totalGpuMilli() * job.time().expectedMillis());
+        }
+    }
+
+    @Test
     void makesTheSameJobWhateverTheOrderOfAsking() {
         PoissonArrivals plan =
                 new PoissonArrivals(
