@@ -69,7 +69,7 @@ final class CostCounts {
                 HttpLink link = cluster.connect()) {
             Operation heartbeats =
                     () -> {
-                        agents.speak(0, 0, 1);
+                        agents.speak(0, 0, true);
                         if (!answers.tryAcquire(NODES, 2, TimeUnit.MINUTES)) {
                             throw new IOException("expected an answer to each heartbeat");
                         }

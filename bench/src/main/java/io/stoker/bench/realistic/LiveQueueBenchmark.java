@@ -56,7 +56,7 @@ public final class LiveQueueBenchmark implements Benchmark {
         defaults.put("nodes", "12500");
         defaults.put("queued", "100000");
         defaults.put("policy", "default");
-        defaults.put("telemetryEvery", "0");
+        defaults.put("allReadings", "0");
         defaults.put("mix", "gpus");
         defaults.put("backlog", "mixed");
         defaults.put("seed", "1");
@@ -153,7 +153,7 @@ public final class LiveQueueBenchmark implements Benchmark {
     public BenchResult run(Parameters parameters) throws IOException, InterruptedException {
         Load load = Load.of(parameters);
         PolicySpec policy = parameters.choice("policy", PolicySet.class).spec();
-        int readingsEvery = parameters.whole("telemetryEvery", 0, 1_000);
+        boolean allReadings = parameters.whole("allReadings", 0, 1) == 1;
         try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 0);
                 StandInWorkers workers = new StandInWorkers();
                 ManyAgents agents =
@@ -170,7 +170,7 @@ public final class LiveQueueBenchmark implements Benchmark {
                             .daemon()
                             .start(() -> {
                                 while (!Thread.currentThread().isInterrupted()) {
-                                    agents.speak(0, HEARTBEAT_MILLIS, readingsEvery);
+                                    agents.speak(0, HEARTBEAT_MILLIS, allReadings);
                                 }
                             });
             try {

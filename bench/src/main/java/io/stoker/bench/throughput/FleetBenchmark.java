@@ -65,14 +65,14 @@ public final class FleetBenchmark implements Benchmark {
                                 Math.max(60_000, 10 * period),
                                 parameters.whole("aggregators") > 0)) {
             for (int round = 0; round < warmUp; round++) {
-                agents.speak(0, period, every);
+                agents.speak(0, period, every > 0 && round % every == 0);
             }
             double cpuBefore = cluster.cpuSeconds();
             double ownCpu = LiveCluster.ownCpuSeconds();
             long answered = agents.answers();
             long start = System.nanoTime();
             for (int round = 0; round < rounds; round++) {
-                agents.speak(0, period, every);
+                agents.speak(0, period, every > 0 && round % every == 0);
             }
             double wall = (System.nanoTime() - start) / 1e9;
             double cpu = cluster.cpuSeconds() - cpuBefore;
@@ -111,7 +111,7 @@ public final class FleetBenchmark implements Benchmark {
         long after = 0;
         long until = System.currentTimeMillis() + PATIENCE_MILLIS;
         for (int round = 0; seen < silent && System.currentTimeMillis() < until; round++) {
-            agents.speak(silent, period, every);
+            agents.speak(silent, period, every > 0 && round % every == 0);
             JsonNode page;
             do {
                 try (HttpLink link = cluster.connect()) {

@@ -157,9 +157,9 @@ public final class ManyAgents implements AutoCloseable {
 
     /// Has all nodes but the first `silent` ones speak once, spread over a period.
     ///
-    /// @param readingsEvery one heartbeat in so many has GPU readings; 0 for those that have
-    ///   changed, and 1 to act as agents of 0.4.0 do
-    public void speak(int silent, long periodMillis, int readingsEvery) {
+    /// @param allReadings whether they send every GPU's reading, as agents of 0.4.0 do, and not
+    ///   only those that have changed
+    public void speak(int silent, long periodMillis, boolean allReadings) {
         long start = System.nanoTime();
         sequence++;
         for (int i = silent; i < told.size(); i++) {
@@ -167,7 +167,7 @@ public final class ManyAgents implements AutoCloseable {
             if (due - System.nanoTime() > 1_000_000) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            send(i, silent, heartbeat(i, readingsEvery));
+            send(i, silent, heartbeat(i, allReadings));
             if ((told.size() - 1 - i) % Math.ceilDiv(told.size(), BUNDLES_A_PERIOD) == 0) {
                 bundles.forEach((node, bundle) ->
                         told.get(node).send(FromAgent.newBuilder().setHeartbeats(bundle).build()));
@@ -202,7 +202,7 @@ public final class ManyAgents implements AutoCloseable {
         }
     }
 
-    private Heartbeat.Builder heartbeat(int node, int readingsEvery) {
+    private Heartbeat.Builder heartbeat(int node, boolean allReadings) {
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(sequence)
@@ -221,12 +221,8 @@ public final class ManyAgents implements AutoCloseable {
                                     gpu,
                                     new MeasuredUse(1_000_000 * sequence, 0, 640 * sequence))));
         }
-        if (readingsEvery == 0) {
-            out.addAllGpus(told.get(node).changed.toSend(readings(sequence + node)));
-        } else if (sequence % readingsEvery == 0) {
-            out.addAllGpus(readings(sequence + node));
-        }
-        return out;
+        List<GpuTelemetry> readings = readings(sequence + node);
+        return out.addAllGpus(allReadings ? readings : told.get(node).changed.toSend(readings));
     }
 
     private List<GpuTelemetry> readings(long second) {
