@@ -59,8 +59,9 @@
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>8.0.0</fabric8.version>
+    <!-- The line with long-term support. -->
     <jackson.version>2.21.9</jackson.version>
-    <jackson3.version>3.2.4</jackson3.version>
+    <jackson3.version>3.3.0</jackson3.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.11.1</nimbus.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -79,12 +80,12 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
-    <playwright.version>1.62.0</playwright.version>
+    <playwright.version>1.64.0</playwright.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.54.0</errorprone.version>
     <recordbuilder.version>52</recordbuilder.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <checkstyle.version>14.6.0</checkstyle.version>
     <formatter.version>2.0.0</formatter.version>
   </properties>
@@ -135,7 +136,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.23</version></dependency>
       <!-- The Jackson of Flyway and Fabric8. -->
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson3.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
@@ -145,9 +146,9 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>
       <!-- gRPC brings an older one, which has CVE-2026-102554. -->
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-android</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-android</version></dependency>
       <!-- Two of the libraries above ask for different ones. -->
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
@@ -169,8 +170,8 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>3.3.2</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-element</artifactId><version>4.2.2</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit__reactive-element</artifactId><version>2.1.2</version></dependency>
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>chart.js</artifactId><version>4.4.3</version></dependency>
-      <dependency><groupId>org.webjars</groupId><artifactId>swagger-ui</artifactId><version>5.34.1</version></dependency>
+      <dependency><groupId>org.webjars.npm</groupId><artifactId>chart.js</artifactId><version>4.5.1</version></dependency>
+      <dependency><groupId>org.webjars</groupId><artifactId>swagger-ui</artifactId><version>5.35.1</version></dependency>
       <dependency><groupId>org.webjars</groupId><artifactId>redoc</artifactId><version>2.5.1</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -293,7 +294,7 @@
       </plugin>
       <plugin>
         <!-- An installed POM must name its version, not the property. -->
-        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.7.3</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.8.0</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -335,7 +336,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.14</version>
+            <groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId><version>0.8.16</version>
             <executions>
               <execution><goals><goal>prepare-agent</goal></goals></execution>
               <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
@@ -350,7 +351,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
               <includeTestScope>false</includeTestScope>
