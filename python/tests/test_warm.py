@@ -165,10 +165,16 @@ class WarmTest(WarmGangTest):
         self.assertEqual(self.result(), expected)
 
     def test_a_checkpoint_of_0_3_0_resumes(self):
+        self.resumes(RELEASED, 5)
+
+    def test_a_checkpoint_of_0_5_0_resumes(self):
+        self.resumes(RELEASED.with_name("checkpoints-0.5.0"), 3, STOKER_JOB_ID=7, STOKER_RUN_ID="1799100000000.0")
+
+    def resumes(self, release, step, **variables):
         samples, expected = self.undisturbed("ddp")
-        self.launch("ddp", STOKER_RESUME_FROM=RELEASED / "warm-step-5")
+        self.launch("ddp", STOKER_RESUME_FROM=release / f"warm-step-{step}", **variables)
         later, results = self.result()
-        self.assertEqual(later, [one for one in samples if one[0] >= 5])
+        self.assertEqual(later, [one for one in samples if one[0] >= step])
         for key in ("scale", "batches"):  # The weights' last bits depend on the processor.
             self.assertEqual(results[0][key], expected[0][key])
 

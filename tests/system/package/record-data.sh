@@ -143,6 +143,22 @@ await "the probation" prints probation cli health n3
 cli drain n3
 stop n3
 
+echo "-- queues that own a node and inherit less; job 14: resumed after its failure; job 15: reads its output"
+cli queue create robotics --owns n2 --max-time 1d --quota 1
+cli queue create robotics/notebooks --no-inherit max-time
+cli queue set robotics --quota none
+# shellcheck disable=SC2016 # The jobs' shells expand them.
+{
+  submit '{name: resumed, queue: default, gpus: 0, retries: 0, run: [sh, -c, "
+    if [ -n \"$STOKER_RESUME_FROM\" ]; then exec cp $STOKER_RESUME_FROM $STOKER_OUTPUT_DIR/answer; fi;
+    cd $STOKER_CHECKPOINT_DIR; echo weights-of-step-9 >step-9;
+    stoker-notify checkpoint --step 9 --path $PWD/step-9; sleep 2; exit 1"]}'
+  await "job 14 to fail" job_is 14 "FAILED 1"
+  as_ada requeue 14 --resume
+  as_ada wait 14
+  as_ada run --name reader --queue default --gpus 0 -d afterok:14 -- sh -c 'cat $STOKER_INPUT_DIR/answer'
+}
+
 echo "-- a backup, and a second timeline from its snapshot, with one more job"
 cli backup cluster.backup --authority
 stop controller

@@ -73,7 +73,7 @@ public final class FeatureLevel {
     /// Everything that release 0.4.0 added. It is closed.
     public static final int RELEASE_0_4 = 16;
 
-    /// Everything that release 0.5.0 adds.
+    /// Everything that release 0.5.0 added. It is closed.
     public static final int RELEASE_0_5 = 17;
 
     /// The newest level that this version understands.

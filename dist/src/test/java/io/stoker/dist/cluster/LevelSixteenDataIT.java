@@ -24,6 +24,11 @@ class LevelSixteenDataIT extends LevelFifteenDataIT {
                 ",0.003545,8.1,0.001063,");
     }
 
+    /// {@return the idle GPU-hours and the energy of job 13}
+    String measuredUse() {
+        return ",0.003106,0.001173";
+    }
+
     @Override
     void removeRealGpus(Shell admin) {
         output(admin, "decommission", "n3");
@@ -47,6 +52,6 @@ class LevelSixteenDataIT extends LevelFifteenDataIT {
                 .containsPattern("2 +started .*SUCCESS");
         assertThat(output(ada, "job", "13", "-o", "json")).contains("framework\": \"auto");
         assertThat(output(admin, "usage -q lab --since 2026-12 -o csv".split(" ")))
-                .contains(",0.003106,0.001173");
+                .contains(measuredUse());
     }
 }
