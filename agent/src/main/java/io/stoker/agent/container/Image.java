@@ -58,15 +58,14 @@ public record Image(Path root, SortedMap<String, String> environment) {
         }
         Optional<Path> podman = Engine.program("podman", searchPath);
         if (podman.isEmpty()) {
+            String install = Engine.withoutPodman(searchPath).orElse("");
+            String remedy =
+                    offeredOnly
+                            ? "name an image that is there, or ask an administrator: " + install
+                            : install + ", or give the path of a root file system";
             throw new Missing(
-                    "image: found no '%s' in %s, and no podman on this node; %s, or %s"
-                            .formatted(
-                                    name,
-                                    images,
-                                    Engine.withoutPodman(searchPath).orElse(""),
-                                    offeredOnly
-                                            ? "name an image that is there"
-                                            : "give the path of a root file system"));
+                    "image: found no '%s' in %s, and no podman on this node; %s"
+                            .formatted(name, images, remedy));
         }
         Said mounted = say(List.of(podman.get().toString(), "image", "mount", "--", name));
         Path root = Path.of(mounted.text().strip().lines().findFirst().orElse(""));
