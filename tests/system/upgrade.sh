@@ -19,7 +19,8 @@ set -euo pipefail
 first_release=c0a9fa77
 releases=(e6b3e274 c1322a97 fa66967b "$first_release")
 builds=$STOKER_CACHE/releases
-previous_release=${releases[0]}
+newest_release=${releases[0]}
+previous_release=$newest_release
 case ${1:-} in
   "") ;;
   back) releases=("$previous_release") ;;
@@ -109,6 +110,15 @@ upgrade_from() {
   printf '%s\n' 'held: true' 'gpus: 1' 'run: "true"' >"$cluster/held.yaml"
   held=$(cli submit --parsable "$cluster/held.yaml")
   start_gang
+
+  if [[ $1 = "$newest_release" ]]; then
+    section "the new command line against the previous controller"
+    stoker=$installed/bin/stoker
+    expect n2 cli nodes
+    expect n2 cli gpus
+    expect PENDING cli jobs --state PENDING
+    expect 42 cli run --gpus 0 --cpus 0.1 -- expr 40 + 2
+  fi
 
   section "the new controller with the previous agents"
   stoker=$installed/bin/stoker

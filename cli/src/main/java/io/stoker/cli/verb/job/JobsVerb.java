@@ -14,11 +14,11 @@ import io.stoker.cli.output.PagedListing;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.JobNames;
+import io.stoker.cli.verb.OptionalParameter;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Items;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
-import io.stoker.client.wire.ClientException;
 import io.stoker.model.reason.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -108,19 +108,12 @@ public final class JobsVerb extends NamedVerb {
                 arguments.text("--state").orElse("").toUpperCase(Locale.ROOT).split(",", -1));
     }
 
-    /// Reads a list with the waiting tasks of running arrays, which a controller before 0.5.0
-    /// refuses.
+    /// Reads a list with the waiting tasks of running arrays.
     private static <T> T withWaitingTasks(
             Query query, Arguments arguments, OutputFormat format, Function<Query, T> read) {
         if (states(arguments).contains("PENDING")) {
-            try {
-                return read.apply(
-                        query.with("waitingTasks", format.forPeople() ? "grouped" : "each"));
-            } catch (ClientException refused) {
-                if (refused.kind() != ClientException.Kind.INVALID) {
-                    throw refused;
-                }
-            }
+            return new OptionalParameter("waitingTasks", format.forPeople() ? "grouped" : "each")
+                    .read(query, read);
         }
         return read.apply(query);
     }
