@@ -117,6 +117,9 @@ public final class QueueVerb {
             Reply<Queue> changed = client.queues().put(queue, wanted);
             print(arguments, session, changed);
             InheritanceText.warning(changed.value(), arguments::has).ifPresent(session::say);
+            if (arguments.has("--owns")) {
+                OwnedNodes.warning(changed.value(), client).ifPresent(session::say);
+            }
             return ExitCode.OK;
         }
 
