@@ -23,8 +23,9 @@ import java.util.OptionalLong;
 /// draws the *run times* of the same groups, and at last of all ended jobs.
 ///
 /// A *trial* is a run of under a minute that used less than a tenth of its declared time. Trials
-/// speak fully only for jobs with the same name, size and declared time. In the wider groups each
-/// kind of trial counts once, and a group needs enough other runs to be used at all.
+/// speak fully only for jobs with the same name and declared time and, if they declare one, the
+/// same size. In the wider groups each kind of trial counts once, and a group needs enough other
+/// runs to be used at all.
 ///
 /// A running job draws among the times it has not passed yet. One past all known ones runs another
 /// tenth of what it ran so far at most (assumed), unless it is within the first tenth of its
@@ -138,12 +139,10 @@ public final class RunTimeHistory {
     }
 
     private static Group ofKind(JobSpec spec) {
-        return new Group(
-                spec.user(),
-                spec.queue(),
-                spec.name(),
-                spec.time().estimateMillis(),
-                spec.totalGpuMilli());
+        long declared = spec.time().estimateMillis();
+        // Without a declared time, runs of the same name are all that is known of a job.
+        long gpuMilli = declared > 0 ? spec.totalGpuMilli() : -1;
+        return new Group(spec.user(), spec.queue(), spec.name(), declared, gpuMilli);
     }
 
     private static Group ofName(JobSpec spec) {

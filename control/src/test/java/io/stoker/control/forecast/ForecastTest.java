@@ -66,6 +66,19 @@ class ForecastTest {
     }
 
     @Test
+    void withoutADeclaredTimeShortRunsOfTheSameNameCountAtAnySize() {
+        theatre.joinReal("n1", 2, 0);
+        JobSpec small = JobSpec.named("train");
+        for (int number = 0; number < 3; number++) {
+            runFor(small, 2_000);
+        }
+        theatre.startAll(theatre.submit(small.withWorker(WorkerRequest.gpus(2))));
+
+        assertThat(forecast().submitted(JobSpec.named("next")).basis())
+                .containsEntry(RunTimeBasis.NAME_HISTORY, 1);
+    }
+
+    @Test
     void aRunThatHasOutlastedAllEarlierOnesIsNotAboutToEnd() {
         theatre.joinReal("n1", 1, 0);
         JobSpec job = JobSpec.named("train").withTime(limit(6 * HOUR));
