@@ -8,10 +8,9 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
-import io.stoker.model.reason.ReasonText;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import io.stoker.spec.sbatch.SignalNames;
-import java.util.Comparator;
 import java.util.Optional;
 
 /// What other users read in place of a message that may quote a job's command or output. The text
@@ -86,31 +85,12 @@ final class PublicReasons {
     }
 
     private Optional<String> ofFailedWorker(AttemptImage attempt, Cause cause) {
-        // Times alone cannot tell: the peers that a failure stops may exit in the same millisecond.
-        Comparator<WorkerImage> quotedThenEarliest =
-                Comparator.comparing((WorkerImage worker) -> !isQuoted(attempt, worker))
-                        .thenComparingLong(WorkerImage::exitedAt);
-        return attempt.workers().stream()
-                .filter(worker -> worker.member() && worker.exitedAt() <= attempt.endedAt())
-                .filter(worker -> worker.exit().filter(exit -> exit.cause() == cause).isPresent())
-                .min(quotedThenEarliest)
+        return Ranks.failed(attempt, cause)
                 .map(worker ->
-                        withRank(
+                        Ranks.withRank(
                                 attempt,
                                 worker,
                                 describe(cause, worker.exit().orElseThrow().code(), node(worker))));
-    }
-
-    /// {@return whether the attempt's message is a copy of this worker's}
-    private static boolean isQuoted(AttemptImage attempt, WorkerImage worker) {
-        String own = worker.exit().orElseThrow().message();
-        return attempt.message().equals(withRank(attempt, worker, own));
-    }
-
-    private static String withRank(AttemptImage attempt, WorkerImage worker, String text) {
-        return attempt.workers().size() == 1
-                ? text
-                : ReasonText.ofRank(attempt.roster().rankOf(worker.allocation().rank()), text);
     }
 
     private String node(WorkerImage worker) {

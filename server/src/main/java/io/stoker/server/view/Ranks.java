@@ -1,11 +1,13 @@
 package io.stoker.server.view;
 
 import io.stoker.model.AttemptImage;
+import io.stoker.model.Cause;
 import io.stoker.model.JobImage;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
+import io.stoker.model.reason.ReasonText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -97,5 +99,30 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
                         .sorted(Comparator.comparingInt(this::rank))
                         .toList()
                 : workers;
+    }
+
+    /// {@return the worker whose exit ended the attempt with this cause, if one did}
+    public static Optional<WorkerImage> failed(AttemptImage attempt, Cause cause) {
+        // Times alone cannot tell: the peers that a failure stops may exit in the same millisecond.
+        Comparator<WorkerImage> quotedThenEarliest =
+                Comparator.comparing((WorkerImage worker) -> !isQuoted(attempt, worker))
+                        .thenComparingLong(WorkerImage::exitedAt);
+        return attempt.workers().stream()
+                .filter(worker -> worker.member() && worker.exitedAt() <= attempt.endedAt())
+                .filter(worker -> worker.exit().filter(exit -> exit.cause() == cause).isPresent())
+                .min(quotedThenEarliest);
+    }
+
+    /// {@return the text, after the worker's rank if the attempt has several workers}
+    public static String withRank(AttemptImage attempt, WorkerImage worker, String text) {
+        return attempt.workers().size() == 1
+                ? text
+                : ReasonText.ofRank(attempt.roster().rankOf(worker.allocation().rank()), text);
+    }
+
+    /// {@return whether the attempt's message is a copy of this worker's}
+    private static boolean isQuoted(AttemptImage attempt, WorkerImage worker) {
+        String own = worker.exit().orElseThrow().message();
+        return attempt.message().equals(withRank(attempt, worker, own));
     }
 }

@@ -7,18 +7,38 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
+import io.stoker.server.access.AccessConfig;
+import io.stoker.server.http.pipeline.HttpConfig;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The summaries with which screens and commands begin: free GPUs, and a job's last error.
 class AnswersApiTest {
-    @AutoClose private final Door door = new Door();
-    private final TestCluster cluster = door.server.cluster;
+    private final AtomicReference<InstantSource> clock =
+            new AtomicReference<>(InstantSource.system());
+    private final TestCluster cluster =
+            new TestCluster(() -> clock.get().instant(), UnaryOperator.identity());
+
+    @AutoClose
+    private final Door door =
+            new Door(
+                    new TestServer(
+                            cluster,
+                            HttpConfig.loopback(FreePorts.next(), "1.2.3")
+                                    .withAccess(AccessConfig.TOKENS.withRequestsPerSecond(10_000)),
+                            Optional.empty()));
+
     private final String root = door.let("root", AccessRole.ADMIN);
     private final String ada = door.let("ada", AccessRole.SUBMITTER);
     private final String ben = door.let("ben", AccessRole.SUBMITTER);
@@ -209,10 +229,14 @@ class AnswersApiTest {
         cluster.logs.put(id + "/1", "1|step 1\n2|KeyError: 'label'\n3|bye\n");
         assertThat(door.get(ada, path).json().get("attempt").isNull()).isTrue();
 
+        // The failure stops rank 0 in the same millisecond.
+        clock.set(InstantSource.fixed(Instant.now().plusSeconds(1)));
         cluster.exit(id, 1, 1);
-        JsonNode error =
-                TestWaits.await()
-                        .until(() -> door.get(ada, path).json(), one -> one.hasNonNull("line"));
+        TestWaits.await()
+                .until(
+                        () -> cluster.controller().views().job(id).orElseThrow().attempts(),
+                        all -> all.getFirst().workers().getFirst().exit().isPresent());
+        JsonNode error = door.get(ada, path).json();
 
         assertThat(error.get("line").asText()).isEqualTo("KeyError: 'label'");
         assertThat(error.get("rank").asInt()).isEqualTo(1);

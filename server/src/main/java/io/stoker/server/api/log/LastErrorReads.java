@@ -82,11 +82,9 @@ final class LastErrorReads {
 
     private LastError read(JobImage job, AttemptImage attempt) {
         Ranks ranks = Ranks.of(job, attempt);
-        // The other ranks usually fail because of the first one.
         WorkerImage worker =
-                ranks.current().stream()
-                        .filter(one -> one.exit().filter(end -> isFailure(end.cause())).isPresent())
-                        .min(Comparator.comparingLong(WorkerImage::exitedAt))
+                Ranks.failed(attempt, attempt.cause().orElseThrow())
+                        .or(() -> firstFailed(ranks))
                         .orElse(attempt.workers().getFirst());
         var which = new WorkerLines.Worker(job.id(), attempt.epoch(), worker.allocation().rank());
         int nodeId = worker.allocation().nodeId();
@@ -104,6 +102,13 @@ final class LastErrorReads {
                 ErrorLines.last(visible).orElse(null),
                 visible.subList(Math.max(0, visible.size() - SHOWN_LINES), visible.size()),
                 problem(answer));
+    }
+
+    private static Optional<WorkerImage> firstFailed(Ranks ranks) {
+        // The other ranks usually fail because of the first one.
+        return ranks.current().stream()
+                .filter(one -> one.exit().filter(end -> isFailure(end.cause())).isPresent())
+                .min(Comparator.comparingLong(WorkerImage::exitedAt));
     }
 
     private static String problem(WorkerLines answer) {
