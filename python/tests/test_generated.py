@@ -10,6 +10,17 @@ from warm_gangs import WarmGangTest
 
 SEEDS = range(int(os.environ.get("FIRST_SEED", 0)), int(os.environ.get("SEEDS", 24)))
 MAX_ATTEMPTS = 8
+TWO_TRAININGS = """import contextlib, probe, torch
+from trainings import *
+
+probe.seed(0)
+with contextlib.suppress(Pruned):
+    train("first", {model}(), rows(), "output/first", 6, 0, pruned_at={pruned_at})
+probe.reach("between")
+torch.distributed.barrier()
+probe.seed(1)
+train("second", {model}(), rows(), "output/second", 6, 0)
+"""
 
 
 def repeated(events):
@@ -87,6 +98,21 @@ class GeneratedTest(WarmGangTest):
         story = "\n".join([f"seed {seed}, {workers} workers, warm: {not plain}", script.text, *own])
         events = [one for one in self.events("begin", "batch", "result") if one["rank"] == 0]
         return differing(self.events("result"), expected, log), repeated(events), story
+
+    def test_a_rescue_after_the_last_step_leaves_the_next_training_as_it_was(self):
+        for model, pruned_at in (("Net", None), ("Net", 4), ("Module", None), ("Module", 4)):
+            with self.subTest(model=model, pruned_at=pruned_at):
+                self.tearDown()
+                self.doCleanups()
+                self.setUp()
+                (self.folder / "train.py").write_text(TWO_TRAININGS.format(model=model, pruned_at=pruned_at))
+                expected = self.undisturbed_results(2)
+                self.fault("between", 1, "process")
+                self.assertTrue(self.attempt(1, workers=2, plain=False, STOKER_JOB_ID=1), self.read(0)[-2000:])
+                self.assertIn(f"rank 0 continues after step {pruned_at or 6}", self.read(2))
+                results = self.events("result")
+                self.assertEqual(sum(one["name"] == "second" for one in results), 2)
+                self.assertEqual(differing(results, expected, self.read(2)), [])
 
     def test_scripts(self):
         counts = Counter()

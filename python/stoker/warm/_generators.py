@@ -168,6 +168,10 @@ class Generators:
         """As `resume_loop`, after `restore` and an evaluation that has drawn numbers."""
         self._saved, self._armed = self._saved | {"now": capture(), "ended": ended}, reads
 
+    def end_resume(self) -> None:
+        """Without a further step, a later loader of the same size would be taken for the resumed one."""
+        self._armed = False
+
     @contextlib.contextmanager
     def repeating_pass(self, skipped: int) -> Iterator[None]:
         """A loader that starts meanwhile has the order of the marked pass, and omits that many batches unread."""

@@ -120,6 +120,7 @@ class Marks:
         self._fallback = fallback
         (fallback if _training.current or fallback is not Protection.NO_RESCUE else Protection.NONE).report()
         self._link.refuse(reason)
+        self.generators.end_resume()
         self._state = None
         self._release()
 

@@ -84,6 +84,7 @@ class _Adapter:
         self._wrapped.append((owner, name))
 
     def remove(self) -> None:
+        self._marks.generators.end_resume()
         for owner, name in self._wrapped:
             delattr(owner, name)
 
