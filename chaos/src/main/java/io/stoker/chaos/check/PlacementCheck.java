@@ -5,6 +5,7 @@ import io.stoker.chaos.oracle.Capacity;
 import io.stoker.chaos.oracle.NodeRules;
 import io.stoker.chaos.oracle.QueueRules;
 import io.stoker.chaos.oracle.Quotas;
+import io.stoker.control.Input;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
@@ -14,6 +15,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.PodEvent;
+import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.model.feature.PodJob;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,22 @@ final class PlacementCheck implements Check {
 
     private long limitChangedAt;
     private final Set<Long> stoppedAtChange = new TreeSet<>();
+
+    /// The places that a gang held before the entry that replaces its workers; otherwise 0.
+    private long placesBefore;
+
+    @Override
+    public void input(long now, Input input, ClusterState state) {
+        placesBefore =
+                input instanceof Input.Committed entry
+                                && entry.command() instanceof ReplaceWorkers replace
+                        ? places(Capacity.of(state, now), replace.jobId())
+                        : 0;
+    }
+
+    private static long places(Capacity cluster, long jobId) {
+        return cluster.holders().stream().filter(one -> one.job().id() == jobId).count();
+    }
 
     @Override
     public void event(long now, Event event, ClusterState state) {
@@ -109,7 +127,11 @@ final class PlacementCheck implements Check {
         Capacity cluster = Capacity.of(state, at);
         var queues = new QueueRules(cluster);
         if (!predateLimits.contains(jobId) && grows) {
-            require(queues.withinGpuLimits(spec), "queue-limit-exceeded", job);
+            // A lowered limit takes no GPUs from a gang that holds them already.
+            require(
+                    places(cluster, jobId) <= placesBefore || queues.withinGpuLimits(spec),
+                    "queue-limit-exceeded",
+                    job);
         } else if (!predateLimits.contains(jobId)) {
             require(queues.withinLimits(spec, 0, 0), "queue-limit-exceeded", job);
             require(queues.throttleAllows(job, 0), "array-limit-exceeded", job);
