@@ -336,6 +336,7 @@ public final class Brain {
             }
         }
         if (leading) {
+            scheduling.rankChanges().committed(c.command());
             switch (c.command()) {
                 case Command.CommitPlan _, RecoverJob _, ReplaceWorkers _ ->
                         scheduling.planCommitted(now, decision, state(), out);
@@ -395,6 +396,9 @@ public final class Brain {
         private transient Consumer<Effect> effects = _ -> {};
 
         void emit(Effect effect) {
+            if (effect instanceof Effect.Propose proposal) {
+                scheduling.rankChanges().proposed(proposal.command());
+            }
             effects.accept(effect);
         }
 

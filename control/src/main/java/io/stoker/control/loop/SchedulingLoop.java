@@ -2,6 +2,7 @@ package io.stoker.control.loop;
 
 import io.stoker.control.decide.Decision;
 import io.stoker.control.node.StalledClaims;
+import io.stoker.control.rank.RankChanges;
 import io.stoker.control.recovery.Interruptions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -68,6 +69,7 @@ public final class SchedulingLoop implements Loop {
     private final Interruptions interruptions = new Interruptions();
     private final ImageGate images = new ImageGate();
     private final PlanBackoff backoff = new PlanBackoff();
+    private final RankChanges rankChanges = new RankChanges();
     private boolean dirty;
     private int plansInFlight;
     private long pausedUntil;
@@ -104,6 +106,7 @@ public final class SchedulingLoop implements Loop {
     public void lead(long now, ClusterState state, Actions actions) {
         plansInFlight = 0;
         interruptions.clear();
+        rankChanges.clear();
         images.clear(state);
         backoff.clear(state);
         markDirty(now, actions);
@@ -239,31 +242,7 @@ public final class SchedulingLoop implements Loop {
         if (now < pausedUntil) {
             actions.wakeAt(pausedUntil);
         } else if (dirty && plansInFlight == 0 && !recover(now, state, actions)) {
-            dirty = false;
-            CyclePlan cycle = plan(now, state);
-            Plan ready = images.filter(now, cycle.plan(), state, actions);
-            Plan plan = PlanSize.cut(ready, PlanSize.MOST_PLACES);
-            if (!plan.isEmpty()) {
-                plansInFlight++;
-                dirty =
-                        plan != cycle.plan()
-                                || plan.placements().size() >= config.mostPlacementsPerPlan()
-                                || takesKeptPlace(state, plan);
-                actions.propose(new Command.CommitPlan(now, plan));
-            }
-            if (ready != cycle.plan()) {
-                // Others may have the places of the jobs that now wait for an image.
-                dirty = true;
-                actions.wakeAt(now);
-            }
-            againAt = cycle.againAt();
-            stirred = false;
-            leftWaiting = state.pendingCount() > plan.placements().size();
-            stillUntil =
-                    config.plansUnasked() || !leftWaiting
-                            ? now
-                            : Stillness.until(state.scheduling(), state.policy(), now);
-            actions.explain(cycle.report());
+            runCycle(now, state, actions);
         }
         OptionalLong next = state.pending().nextAlarm();
         if (next.isPresent() && next.getAsLong() > now) {
@@ -280,6 +259,35 @@ public final class SchedulingLoop implements Loop {
             actions.wakeAt(urgent.dueAt());
         }
         askForTick(now, state, actions);
+    }
+
+    private void runCycle(long now, ClusterState state, Actions actions) {
+        dirty = false;
+        CyclePlan cycle = plan(now, state);
+        Plan ready = images.filter(now, cycle.plan(), state, actions);
+        boolean outdated = rankChanges.concern(ready, now, state);
+        Plan plan = outdated ? new Plan(List.of()) : PlanSize.cut(ready, PlanSize.MOST_PLACES);
+        if (!plan.isEmpty()) {
+            plansInFlight++;
+            dirty =
+                    plan != cycle.plan()
+                            || plan.placements().size() >= config.mostPlacementsPerPlan()
+                            || takesKeptPlace(state, plan);
+            actions.propose(new Command.CommitPlan(now, plan));
+        }
+        if (ready != cycle.plan()) {
+            // Others may have the places of the jobs that now wait for an image.
+            dirty = true;
+            actions.wakeAt(now);
+        }
+        againAt = outdated ? now + REPLAN_MILLIS : cycle.againAt();
+        stirred = false;
+        leftWaiting = state.pendingCount() > plan.placements().size();
+        stillUntil =
+                config.plansUnasked() || !leftWaiting
+                        ? now
+                        : Stillness.until(state.scheduling(), state.policy(), now);
+        actions.explain(cycle.report());
     }
 
     /// Replacements, then jobs that a failure interrupted, choose before the queue does, whose
@@ -324,6 +332,10 @@ public final class SchedulingLoop implements Loop {
 
     public void pauseCyclesBy(CyclePause value) {
         pause = value;
+    }
+
+    public RankChanges rankChanges() {
+        return rankChanges;
     }
 
     public ImageGate images() {

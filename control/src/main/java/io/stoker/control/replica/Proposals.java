@@ -46,7 +46,8 @@ final class Proposals {
     }
 
     /// Lets what `others` adds pass a large plan of the time `at`, in an entry of its own if one is
-    /// due. An older plan keeps its place, so that times in the journal do not go back.
+    /// due. An older plan keeps its place, so that times in the journal do not go back. So does one
+    /// that stops jobs, whose ranks a request could change.
     void beforeLargePlan(long at, Runnable others, BiConsumer<Long, RuntimeException> invalid) {
         int plan = commands.size() - 1;
         while (plan >= 0 && !isLargePlan(commands.get(plan), at)) {
@@ -68,6 +69,7 @@ final class Proposals {
     private static boolean isLargePlan(Command command, long at) {
         return command instanceof Command.CommitPlan plan
                 && plan.at() == at
+                && plan.plan().evictions().isEmpty()
                 && plan.plan().placements().stream()
                         .anyMatch(gang -> gang.workers().size() > LARGE_GANG_WORKERS);
     }

@@ -8,9 +8,11 @@ import io.stoker.control.Input;
 import io.stoker.control.SteadyClock;
 import io.stoker.control.loop.PlanningFailure;
 import io.stoker.model.Command;
+import io.stoker.model.Eviction;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.Plan;
 import io.stoker.model.Realm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -70,6 +72,23 @@ class LargePlanTest implements ControllerCore.Host {
     void nothingPassesAnOlderPlan() {
         plan(600);
         core.beforeLargePlan(NOW + 1, () -> answered.add("passed"));
+        assertThat(answered).containsExactly("gang");
+    }
+
+    @Test
+    void nothingPassesAPlanThatStopsAJob() {
+        plan(600);
+        core.flush();
+        Plan large = ((Command.CommitPlan) inFlight.remove().commands().getLast()).plan();
+        var stop = new Eviction(2, 1, Eviction.Why.PREEMPTION, 3);
+        var proposals = new Proposals(this, 1_000, 4);
+        proposals.add(
+                new Command.CommitPlan(
+                        NOW, new Plan(large.placements(), List.of(), List.of(stop), List.of())),
+                0);
+
+        proposals.beforeLargePlan(NOW, () -> answered.add("passed"), (_, _) -> {});
+
         assertThat(answered).containsExactly("gang");
     }
 
