@@ -15,8 +15,10 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.QueueSpecBuilder;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,6 +179,38 @@ class OwnedNodesTest {
         put(owner("robotics", ""));
 
         assertThat(nodes(waits)).containsExactly(0);
+    }
+
+    private Command submission(String user, int gpus) {
+        JobSpec job = job("robotics", gpus).toBuilder().user(user).build();
+        return new Command.SubmitJob(t.now, job, Optional.empty());
+    }
+
+    @Test
+    void anOwnedNodeGoesToTheUserWhoHasUsedLeast() {
+        put(owner("robotics", "n[0-2]"));
+        List<Long> sweep = t.submitTogether(Collections.nCopies(4, submission("ada", 4)));
+        long colleague = t.submitTogether(List.of(submission("bob", 4))).getFirst();
+
+        t.startAll(sweep.getFirst());
+        t.exit(sweep.getFirst(), 0, new WorkerExit(0, Cause.SUCCESS, ""));
+
+        assertThat(t.stateOf(colleague)).isEqualTo(JobState.SCHEDULED);
+        assertThat(t.stateOf(sweep.getLast())).isEqualTo(JobState.PENDING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n0", "n[0-2]"})
+    void aStartOnAnOwnedNodeCountsForItsUserAtOnce(String owned) {
+        put(owner("robotics", owned));
+        t.ask(new Command.DrainNode(t.now, 2, "ada", "repair"));
+        Command ada = submission("ada", 4);
+
+        List<Long> ids = t.submitTogether(List.of(ada, ada, submission("bob", 4)));
+
+        assertThat(ids)
+                .map(t::stateOf)
+                .containsExactly(JobState.SCHEDULED, JobState.PENDING, JobState.SCHEDULED);
     }
 
     @Test

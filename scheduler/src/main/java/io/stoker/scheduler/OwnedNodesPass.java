@@ -11,6 +11,8 @@ import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Lane;
+import io.stoker.scheduler.queue.Line;
+import io.stoker.scheduler.queue.PlainLine;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.NodeOwners;
@@ -19,7 +21,6 @@ import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
 /// minimum run time is in their way. One instance serves one cycle.
 ///
 /// An owner's job takes free room on its own nodes, else free room on common ones in its turn, and
-/// else stops guests. Among one owner's jobs, the order of the queue holds.
+/// else stops guests. Among one owner's jobs, the order of the queue holds, with its shares.
 final class OwnedNodesPass {
 
     /// Kinds of jobs that are tried for each owner.
@@ -41,9 +42,12 @@ final class OwnedNodesPass {
     /// How long a job may wait for its turn at free common nodes, which would stop nobody.
     private static final long TURN_MILLIS = 1_000;
 
+    private record Taken(Shape shape, List<Allocation> place) {}
+
     private final Cycle cycle;
     private final NodeOwners owners;
     private final List<Eviction> evictions = new ArrayList<>(0);
+    private final List<Taken> taken = new ArrayList<>(0);
     private long againAt;
 
     OwnedNodesPass(Cycle cycle) {
@@ -66,45 +70,73 @@ final class OwnedNodesPass {
         }
         for (Realm realm : Realm.values()) {
             if (cycle.queue.waitsIn(realm)) {
-                shapesByOwner(realm).forEach(this::serve);
+                serve(realm);
             }
         }
     }
 
-    /// {@return the first shapes of the queues that have the same own nodes, each list in order}
-    private Collection<List<Shape>> shapesByOwner(Realm realm) {
-        Map<BitSet, List<Shape>> found = new LinkedHashMap<>();
+    /// Counts what this pass gave to users and queues in a line of the same cycle.
+    void countIn(Line line, Realm realm) {
+        for (Taken one : taken) {
+            if (one.shape().key().realm() == realm) {
+                line.holds(one.shape(), one.place());
+            }
+        }
+    }
+
+    private void serve(Realm realm) {
+        // Making the line ranks the users, by which the lanes are sorted.
+        Line line = cycle.state.turns(cycle.policy, realm, cycle.now).orElseGet(PlainLine::new);
+        List<Shape> shapes = firstShapesOfOwners(realm);
+        shapes.forEach(line::add);
+        Map<BitSet, Integer> triesLeft = new LinkedHashMap<>();
+        for (Optional<Shape> next = line.next();
+                next.isPresent() && !cycle.isFull();
+                next = line.next()) {
+            Shape shape = next.get();
+            BitSet own = owners.nodesOf(shape.key().queue());
+            int tries = triesLeft.getOrDefault(own, MAX_SHAPES);
+            if (tries == 0) {
+                line.leaves(shape);
+            } else if (!takesTurn(shape, line)) {
+                triesLeft.put(own, mayNotBePassed(shape.head()) ? 0 : tries - 1);
+                line.leaves(shape);
+            }
+        }
+        cycle.count(line.steps());
+        // The walks begin at the first job again, and pass those that are settled.
+        shapes.forEach(shape -> shape.placed().reset());
+    }
+
+    private List<Shape> firstShapesOfOwners(Realm realm) {
+        List<Shape> found = new ArrayList<>();
         for (Lane lane : cycle.queue.lanes().of(realm, cycle.queue.shapes())) {
-            BitSet own = owners.nodesOf(lane.queue());
-            int taken = 0;
-            for (int at = 0;
-                    !own.isEmpty() && at < lane.end() && taken++ < MAX_SHAPES;
-                    at = lane.next(at)) {
-                found.computeIfAbsent(own, _ -> new ArrayList<>()).add(lane.at(at));
+            int most = owners.nodesOf(lane.queue()).isEmpty() ? 0 : MAX_SHAPES;
+            for (int at = 0; at < lane.end() && most-- > 0; at = lane.next(at)) {
+                found.add(lane.at(at));
             }
         }
-        found.values().forEach(shapes -> shapes.sort((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1));
-        return found.values();
+        return found;
     }
 
-    private void serve(List<Shape> shapes) {
-        for (Shape shape : shapes.subList(0, Math.min(MAX_SHAPES, shapes.size()))) {
-            Optional<QueuedJob> left = Optional.empty();
-            // The walks begin at the first job again, and pass those that are settled.
-            while (left.isEmpty() && !shape.placed().atEnd() && !cycle.isFull()) {
-                QueuedJob job = shape.head();
-                if (cycle.settled.contains(job.job().jobId()) || settles(job)) {
-                    shape.placed().step();
-                } else {
-                    left = Optional.of(job);
-                }
+    /// {@return whether the shape's head is settled} Its next job then stands in line.
+    private boolean takesTurn(Shape shape, Line line) {
+        QueuedJob job = shape.head();
+        if (!cycle.settled.contains(job.job().jobId())) {
+            List<Allocation> place = settle(job);
+            if (place.isEmpty()) {
+                return false;
             }
-            boolean protects = left.filter(this::mayNotBePassed).isPresent();
-            shape.placed().reset();
-            if (protects) {
-                return;
-            }
+            line.holds(shape, place);
+            taken.add(new Taken(shape, place));
         }
+        shape.placed().step();
+        if (shape.placed().atEnd()) {
+            line.leaves(shape);
+        } else {
+            line.again(shape);
+        }
+        return true;
     }
 
     /// Later jobs are then left to their turns, where [Protection] holds.
@@ -130,10 +162,10 @@ final class OwnedNodesPass {
                         .isEmpty();
     }
 
-    /// {@return whether the job has started, or has a claim}
-    private boolean settles(QueuedJob job) {
+    /// {@return the place that the job has started on or claimed, or none}
+    private List<Allocation> settle(QueuedJob job) {
         if (!isAdmitted(job)) {
-            return false;
+            return List.of();
         }
         long before = cycle.work();
         Run run = Run.start(job.job(), cycle.now);
@@ -144,18 +176,18 @@ final class OwnedNodesPass {
         } else if (awaitsTurn(job, run)
                 || PodJob.neverPreempts(run.spec())
                 || cycle.spent() > Cycle.BUDGET / 2) {
-            return false;
+            return List.of();
         } else {
             Run claim = Run.claim(job.job(), cycle.now, cycle.state.running().longestGraceMillis());
             workers = claim(job, ownOnly(claim));
             if (workers.isEmpty()) {
-                return false;
+                return List.of();
             }
             cycle.rules.count(claim.withPlaces(workers.size()));
             cycle.countClaim(cycle.work() - before);
         }
         cycle.settled.add(job.job().jobId());
-        return true;
+        return workers;
     }
 
     private boolean awaitsTurn(QueuedJob job, Run run) {

@@ -33,6 +33,7 @@ final class RealmPass {
         this.cycle = cycle;
         this.realm = realm;
         this.turns = cycle.state.turns(cycle.policy, realm, cycle.now);
+        turns.ifPresent(line -> cycle.owned.countIn(line, realm));
         GuardRoom room =
                 new GuardRoom(
                         realm,

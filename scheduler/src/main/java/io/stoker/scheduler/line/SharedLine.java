@@ -82,11 +82,13 @@ public final class SharedLine implements OrderedLine {
         line.holds(shape, gpuMilli, cpuMilli, memoryMib);
         if (shape.isShared()) {
             long amount = UserUse.amount(gpuMilli, cpuMilli, memoryMib);
+            // What is counted before any turn went to the first jobs of the shape.
+            long jobId = lastJobId != 0 ? lastJobId : shape.head().job().jobId();
             planned.put(
                     shape.account(),
                     use(shape.account())
                             .plus(amount, now, ranks.halfLifeMillis())
-                            .afterStart(lastJobId, now));
+                            .afterStart(jobId, now));
         }
     }
 
