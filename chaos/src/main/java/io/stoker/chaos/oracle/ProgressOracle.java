@@ -236,20 +236,25 @@ public final class ProgressOracle {
         Set<String> kept = promisedToOthers(job);
         kept.addAll(reservedAfterWindows(job));
         kept.addAll(reservedAfterPreferences(job));
+        List<Job> ahead =
+                contenders.stream()
+                        .filter(other ->
+                                other != job && isProtected(other, job) && !needsToBeGuest(other))
+                        .toList();
         for (int before = -1; before < kept.size(); ) {
             before = kept.size();
-            for (Job other : contenders) {
-                if (other == job || !isProtected(other, job)) {
-                    continue;
-                }
+            for (Job other : ahead) {
+                List<String> barred = barredAsGuest(other);
                 Set<String> closed = promisedToOthers(other);
+                closed.addAll(barred);
                 closed.addAll(kept);
                 closed.addAll(reservedAfterWindows(other));
                 if (cluster.excluding(closed).fits(other)) {
                     continue;
                 }
                 if (policy.strict()
-                        || kept.addAll(cluster.usable(other)) && !room.excluding(kept).fits(job)) {
+                        || kept.addAll(cluster.excluding(barred).usable(other))
+                                && !room.excluding(kept).fits(job)) {
                     return false;
                 }
             }
@@ -260,6 +265,13 @@ public final class ProgressOracle {
                 !cluster.state().powerBudgets().isEmpty()
                         || room != cluster && !policy.backfill().equals("none");
         return (kept.isEmpty() || !blocksElsewhere) && room.excluding(kept).fits(job);
+    }
+
+    /// {@return other queues' own nodes, if the job may not be a guest}
+    private List<String> barredAsGuest(Job job) {
+        return quotas.mayBorrow(job) || job.spec().reservation().isPresent()
+                ? List.of()
+                : NodeRules.owned(cluster.state(), job.spec(), false);
     }
 
     /// Strict order lets nothing pass a job that waits for nodes to return.
@@ -280,7 +292,9 @@ public final class ProgressOracle {
                 Capacity later = cluster.empty().at(window.endAt());
                 cluster.waiting().stream()
                         .filter(other ->
-                                other != job && !cluster.fits(other) && later.mayFit(other))
+                                other != job
+                                        && !cluster.excluding(barredAsGuest(other)).fits(other)
+                                        && later.mayFit(other))
                         .forEach(other -> nodes.addAll(later.usable(other)));
             }
         }
@@ -303,6 +317,11 @@ public final class ProgressOracle {
             }
         }
         return nodes;
+    }
+
+    private boolean needsToBeGuest(Job job) {
+        List<String> barred = barredAsGuest(job);
+        return !barred.isEmpty() && !cluster.empty().excluding(barred).mayFit(job);
     }
 
     private boolean isProtected(Job other, Job from) {
