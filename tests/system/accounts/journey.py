@@ -86,6 +86,25 @@ run: |
     project("conda", "environment.yml", "channels: [/opt/mirror]\ndependencies: [dep=VERSION]\n", job)
 
 
+def handover() -> None:
+    """The second job's node fetches its input under TLS, and only the job's user can read the copy."""
+    flow = """name: handover
+jobs:
+  write:
+    nodeSelector: {hostname: head}
+    run: umask 077; echo 42 > "$STOKER_OUTPUT_DIR/answer"
+  read:
+    needs: [write]
+    nodeSelector: {hostname: n1}
+    run: cd "$STOKER_INPUT_DIR"; echo "$(hostname) $(cat answer) $PWD"
+"""
+    write("handover.yaml", flow)
+    run("stoker submit handover.yaml --wait")
+    node, answer, copy = run(f"stoker logs {newest_job()}").split()[-3:]
+    assert (node, answer) == ("n1", "42")
+    assert "denied" in as_root("n1", f"sudo -u nobody cat {copy}/answer 2>&1 || true")
+
+
 def notebook() -> None:
     page = (Path(__file__).parents[3] / "docs/jobs/interactive.md").read_text().partition("## Jupyter")[2]
     write("notebook.yaml", re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)[0])
@@ -120,7 +139,7 @@ def main() -> None:
     laptop.start_lab(Path(sys.argv[1]), sys.argv[2])
     sign_in()
     failed = []
-    for step in (first_commands, *site_nodes.STEPS, uv, venv, conda, notebook, model):
+    for step in (first_commands, *site_nodes.STEPS, uv, venv, conda, handover, notebook, model):
         try:
             if step.__name__ in sys.argv[3:] or not sys.argv[3:]:
                 step()
