@@ -97,6 +97,7 @@ class SubmitScreen extends Part {
   willUpdate() {
     const nodes = /** @type {{cluster?: {nodes: {real: number, simulated: number}}}} */ (live).cluster?.nodes;
     if (nodes && !this.queues.busy && !this.values.realm) {
+      // This changes the job file's text, so its field is disabled until now.
       this.values.realm = nodes.simulated > nodes.real ? 'simulated' : 'real';
       // A token that is bound to queues may exclude its user's default.
       if (!this.queueNames().includes('')) this.values.queue = this.queueNames()[0] ?? '';
@@ -187,7 +188,7 @@ class SubmitScreen extends Part {
         ${
           this.asYaml()
             ? html`<textarea class="mono" name="file" rows="16" required maxlength=${MAX_CHARACTERS} spellcheck="false"
-          aria-label="Job file" .value=${bound(this.file())}></textarea>`
+          aria-label="Job file" ?disabled=${!this.values.realm} .value=${bound(this.file())}></textarea>`
             : this.form()
         }
         ${problemMark(this.refusal)}
