@@ -49,7 +49,7 @@ class RequeueIT {
     void aJobResumesAfterItsTimeLimitAlsoOnAnotherNode() throws IOException {
         String job = submit("nodeSelector: 'hostname=n2', time: {limit: 1h}");
         awaitCopies(job, 1);
-        run("update", job, "--time", "1s");
+        endSoon(job);
         await("TIMED_OUT", "job", job);
         // The nodes have heard of the end when they no longer offer the checkpoint.
         TestWaits.await().until(() -> !run("job", job).out().contains("on n1, n2"));
@@ -161,6 +161,15 @@ class RequeueIT {
         awaitCopies(job, step);
         Files.createFile(folder.resolve("end-" + job));
         assertThat(shell.run("wait", job).code()).isEqualTo(3);
+    }
+
+    /// A limit below the time that the job has run is refused, and a busy machine needs longer.
+    private static void endSoon(String job) {
+        int seconds = 1;
+        while (shell.run("update", job, "--time", seconds + "s").code() != 0) {
+            seconds *= 2;
+            assertThat(seconds).as("a limit that update accepts").isLessThan(3_600);
+        }
     }
 
     private static void awaitCopies(String job, int step) {
