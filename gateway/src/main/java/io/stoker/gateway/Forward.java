@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ConnectTimeoutException;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
@@ -374,9 +375,10 @@ final class Forward {
         if (sent) {
             // Leaves a connection alone that is back in the pool while a slow caller still reads.
             request.reset();
-        } else {
+        } else if (((ConnectionBase) request.connection()).channel().pipeline().firstContext()
+                instanceof ChannelHandlerContext open) {
             // The socket itself: Vert.x would first wait for the replica to read the whole body.
-            ((ConnectionBase) request.connection()).channel().pipeline().firstContext().close();
+            open.close();
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.stoker.gateway;
 
+import io.netty.channel.ChannelHandlerContext;
 import io.stoker.server.listener.Connection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.util.List;
 import java.util.function.Consumer;
 
 /// Copies the bytes of a WebSocket in both directions, each only as fast as its receiver reads.
@@ -15,6 +15,7 @@ final class Tunnel {
     private final NetSocket caller;
     private final NetSocket replica;
     private long activeAt = EventLoop.now();
+    private boolean replicaEnded;
 
     /// @param connection the caller's, which ends a caller who stops reading
     Tunnel(Connection connection, NetSocket caller, NetSocket replica) {
@@ -26,9 +27,14 @@ final class Tunnel {
     /// @param answered sees the replica's bytes
     /// @param ended called at least once when either side has closed
     void start(Consumer<Buffer> answered, Runnable ended) {
-        for (NetSocket socket : List.of(caller, replica)) {
-            socket.exceptionHandler(_ -> {}).endHandler(_ -> ended.run());
-        }
+        caller.exceptionHandler(_ -> {}).endHandler(_ -> ended.run());
+        // Vert.x reports this end at once, and hands over the chunks that it holds in a later task.
+        replica.exceptionHandler(_ -> {})
+                .endHandler(_ -> {
+                    replicaEnded = true;
+                    replica.resume();
+                    callerChannel().executor().execute(ended);
+                });
         // A stopping gateway gives it the time of any open request.
         caller.shutdownHandler(_ -> {});
         caller.handler(bytes -> copy(bytes, caller, replica));
@@ -43,7 +49,7 @@ final class Tunnel {
     private Future<Void> copy(Buffer bytes, NetSocket from, NetSocket to) {
         activeAt = EventLoop.now();
         Future<Void> written = to.write(bytes);
-        if (to.writeQueueFull()) {
+        if (!replicaEnded && to.writeQueueFull()) {
             from.pause();
             to.drainHandler(_ -> from.resume());
         }
@@ -59,7 +65,10 @@ final class Tunnel {
     void close() {
         connection.writeStarted(true);
         // The socket's own `close` would leave it to the shutdown handler.
-        caller.write(Buffer.buffer(0))
-                .onComplete(_ -> ((ConnectionBase) caller).channelHandlerContext().close());
+        caller.write(Buffer.buffer(0)).onComplete(_ -> callerChannel().close());
+    }
+
+    private ChannelHandlerContext callerChannel() {
+        return ((ConnectionBase) caller).channelHandlerContext();
     }
 }

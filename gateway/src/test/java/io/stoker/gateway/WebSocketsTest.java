@@ -70,6 +70,7 @@ class WebSocketsTest {
         rig.report(one -> one.draining().isEmpty());
     }
 
+    /// The caller is slow, so the replica's end arrives while its last bytes wait in the gateway.
     @ParameterizedTest
     @ValueSource(ints = {1, 16 << 20})
     void allBytesArriveBeforeTheEnd(int bytes) throws Exception {
@@ -82,7 +83,12 @@ class WebSocketsTest {
 
         try (Socket socket = open("/s/voice/ws")) {
             read(socket, "\r\n\r\n");
-            assertThat(socket.getInputStream().readAllBytes().length).isEqualTo(bytes);
+            int received = 0;
+            byte[] small = new byte[16];
+            for (int count; (count = socket.getInputStream().read(small)) >= 0; ) {
+                received += count;
+            }
+            assertThat(received).isEqualTo(bytes);
         }
     }
 

@@ -34,12 +34,18 @@ final class SocketStreams {
     static Duplex of(NetSocket socket, Context eventLoop, Connection connection) {
         SocketStreams streams = new SocketStreams(socket, eventLoop);
         Runnable end = () -> streams.received.add(Optional.empty());
-        connection.onInputEnd(end);
+        // Vert.x reports an end at once, and hands over the chunks that it holds in a later task.
+        Runnable endAfterLastBytes =
+                () -> {
+                    socket.resume();
+                    eventLoop.runOnContext(_ -> end.run());
+                };
         socket.pause()
                 .handler(data -> streams.received.add(Optional.of(data)))
                 .exceptionHandler(_ -> end.run())
-                .closeHandler(_ -> end.run())
+                .closeHandler(_ -> endAfterLastBytes.run())
                 .fetch(WINDOW);
+        connection.onInputEnd(endAfterLastBytes);
         return new Duplex(
                 streams.new In(),
                 streams.new Out(),

@@ -3,7 +3,9 @@ package io.stoker.server.listener;
 import static io.stoker.server.listener.RawClient.head;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.server.TestWaits;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +40,24 @@ class HttpListenerTest {
                 answerTo(head("POST", "/echo", CLOSE, "Content-Length: " + body.length()) + body);
 
         assertThat(answer.endsWith("\r\n\r\n" + body)).isTrue();
+    }
+
+    @Test
+    void theEndOfAnUpgradedConnectionArrivesAfterItsLastBytes() throws Exception {
+        RawClient client = server.connect();
+        client.send(head("GET", "/slow-upgrade", "Connection: Upgrade", "Upgrade: test"));
+        client.readThrough("\r\n\r\n");
+
+        // The pauses make a chunk of each byte, and a few more chunks than the reader's window.
+        for (int i = 0; i < 24; i++) {
+            client.send("x");
+            TestWaits.pause(Duration.ofMillis(10));
+        }
+        client.closeOutput();
+        TestWaits.pause(Duration.ofMillis(50));
+        server.release();
+
+        assertThat(server.awaitUpgradedBytes()).isEqualTo(24);
     }
 
     @Test

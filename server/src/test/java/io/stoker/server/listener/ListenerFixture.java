@@ -2,6 +2,7 @@ package io.stoker.server.listener;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stoker.model.edge.Duplex;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ final class ListenerFixture implements AutoCloseable {
 
     private final CompletableFuture<IOException> failure = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final CompletableFuture<Integer> upgradedBytes = new CompletableFuture<>();
     private final AtomicInteger requests = new AtomicInteger();
     private final List<RawClient> clients = new ArrayList<>();
     private final HttpListener listener;
@@ -72,6 +74,12 @@ final class ListenerFixture implements AutoCloseable {
                     out.write("second".getBytes(UTF_8));
                 }
             }
+            case "/slow-upgrade" -> {
+                try (Duplex client = exchange.upgrade(Map.of())) {
+                    released.join();
+                    upgradedBytes.complete(client.in().readAllBytes().length);
+                }
+            }
             case "/method" -> exchange.send(200, Map.of(), exchange.method().getBytes(UTF_8));
             case "/bad-header" -> exchange.send(200, Map.of("A", "b\r\nC: d"), new byte[0]);
             default -> exchange.send(200, Map.of(), "hello".getBytes(UTF_8));
@@ -98,7 +106,12 @@ final class ListenerFixture implements AutoCloseable {
         return failure.get();
     }
 
-    /// Lets `/paused` go on.
+    /// {@return how many bytes `/slow-upgrade` has read before the end of its input}
+    int awaitUpgradedBytes() throws Exception {
+        return upgradedBytes.get();
+    }
+
+    /// Lets `/paused` and `/slow-upgrade` go on.
     void release() {
         released.complete(null);
     }
