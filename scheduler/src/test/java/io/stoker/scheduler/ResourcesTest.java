@@ -11,9 +11,11 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
 import io.stoker.model.MigDevice;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PendingReason;
+import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.queue.PendingQueue;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +69,20 @@ class ResourcesTest {
                 .containsExactly(1, 1);
         assertThat(place(placement, spec(3, worker))).isEmpty();
         assertThat(place(placement, spec(4, ONE.withIo(0, 300)))).isEmpty();
+    }
+
+    /// A promise of a whole domain holds its GPUs in this way.
+    @Test
+    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aGpuThatIsHeldWholeHasNoRoomForSlices() {
+        free.addNode(0, inMigMode("held", "H100", 1).in("b", "r0"));
+        free.addNode(1, inMigMode("free", "H100", 2).in("b", "r1"));
+        free.occupy(new Allocation(0, 0, 1, GpuRequest.WHOLE_MILLI, 0, 0));
+        TopologyRules oneNode = TopologyRules.NONE.withPreferred(Level.NODE, 0);
+        JobSpec gang = spec(16, mig("1g.10gb")).withTopology(oneNode);
+
+        assertThat(place("best-fit", gang)).isEmpty();
+        assertThat(free.workersOn(0, mig("1g.10gb"))).isZero();
     }
 
     @Test

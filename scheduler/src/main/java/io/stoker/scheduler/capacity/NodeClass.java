@@ -251,9 +251,12 @@ public final class NodeClass {
     }
 
     /// {@return how many such MIG slices fit on a GPU beside those held}
-    int slicesOn(int gpu, GpuRequest gpus, int held) {
+    ///
+    /// @param freeMilli also limits them, since a promise may hold a GPU without naming slices
+    int slicesOn(int gpu, GpuRequest gpus, int held, int freeMilli) {
         Gpu own = key.gpus().get(gpu);
-        return own.profile(gpus).map(profile -> own.slices(profile, held)).orElse(0);
+        int places = own.profile(gpus).map(profile -> own.slices(profile, held)).orElse(0);
+        return Math.min(places, freeMilli / gpus.milliEach());
     }
 
     int number() {
@@ -419,7 +422,7 @@ public final class NodeClass {
 
         long count = 0;
         for (long left = mask; left != 0; left &= left - 1) {
-            count += slicesOn(Long.numberOfTrailingZeros(left), gpus, 0);
+            count += slicesOn(Long.numberOfTrailingZeros(left), gpus, 0, GpuRequest.WHOLE_MILLI);
         }
         return count;
     }

@@ -124,7 +124,7 @@ public final class NodeRoom {
             int gpu = Long.numberOfTrailingZeros(left);
             fits +=
                     mig
-                            ? own.orElseThrow().slicesOn(gpu, gpus, heldSlices[gpu])
+                            ? own.orElseThrow().slicesOn(gpu, gpus, heldSlices[gpu], freeMilli[gpu])
                             : freeMilli[gpu] / gpus.milliEach();
         }
         return fits;

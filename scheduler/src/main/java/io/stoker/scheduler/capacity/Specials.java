@@ -266,7 +266,7 @@ public final class Specials {
         for (long left = mask & ~nodes.faulty[node]; left != 0; left &= left - 1) {
             int gpu = Long.numberOfTrailingZeros(left);
             int held = heldSlices(node, gpu);
-            count += classes[node].slicesOn(gpu, gpus, held);
+            count += classes[node].slicesOn(gpu, gpus, held, nodes.freeMilli(node, gpu));
         }
         return count;
     }

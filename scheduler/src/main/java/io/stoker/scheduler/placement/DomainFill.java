@@ -278,7 +278,12 @@ final class DomainFill {
                     break;
                 }
                 int[] nodes = domains.at(level, number).nodes();
-                placed += fillNodes(nodes, part, firstRank + placed, wanted - placed);
+                int more = fillNodes(nodes, part, firstRank + placed, wanted - placed);
+                // The counts are estimates, and would choose the same domain again.
+                if (more == 0) {
+                    break;
+                }
+                placed += more;
             }
         }
         placed += fillNodes(domain.nodes(), part, firstRank + placed, wanted - placed);
