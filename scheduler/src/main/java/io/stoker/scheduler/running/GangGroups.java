@@ -1,6 +1,7 @@
 package io.stoker.scheduler.running;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.StopRules;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Running gangs by queue, by user and by grace period.
+/// Running gangs by queue, by user and by grace period, with a replica's drain time.
 final class GangGroups {
     private static final int MAX_ADDED = 256;
 
@@ -40,7 +41,7 @@ final class GangGroups {
     /// Adds a gang (`change` 1) or removes it (-1). Its job must not change in between.
     void count(RunningGang gang, int change) {
         JobSpec job = gang.job().spec();
-        byGrace.merge(job.stop().graceMillis(), change, (a, b) -> a + b == 0 ? null : a + b);
+        byGrace.merge(StopRules.stopMillis(job), change, (a, b) -> a + b == 0 ? null : a + b);
         Group group = byQueue.computeIfAbsent(job.queue(), _ -> new Group());
         Set<RunningGang> ofUser =
                 group.byUser.computeIfAbsent(job.user(), _ -> new LinkedHashSet<>());
