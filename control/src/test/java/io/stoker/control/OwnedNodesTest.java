@@ -127,6 +127,17 @@ class OwnedNodesTest {
     }
 
     @Test
+    void protectedJobsBesideTheirOwnNodesTakeOnlyGpusThatNoQuotaCovers() {
+        policy(PolicySpecBuilder.builder(PolicySpec.NEW_CLUSTER).preemption("priority").build());
+        t.joinReal("n3", 4, 0);
+        run(job("robotics", 4));
+        assertThat(nodes(run(with(job("robotics", 4), false, 0)))).doesNotContain(0);
+
+        assertThat(reason(t.submit(with(job("robotics", 4), false, 0))))
+                .contains("does not borrow", "has no GPUs left");
+    }
+
+    @Test
     void noGuestIsStoppedWhileACommonNodeIsFreeNorMoreThanNeeded() {
         long common = run(job("a", 4));
         run(job("b", 4));

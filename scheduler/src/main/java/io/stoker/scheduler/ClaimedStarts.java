@@ -39,7 +39,7 @@ final class ClaimedStarts {
             Run run = Run.claimedStart(claim.job(), cycle.now).withPlaces(claim.workers().size());
             boolean due =
                     claim.ready() && !cycle.queue.isSetAside(claim.job()) && !awaitsLimit(run);
-            rules.count(run);
+            rules.count(run, claim.workers());
             if (due && cycle.takes(run, claim.workers())) {
                 free.settle(run.spec().topology(), claim.workers());
                 cycle.placements.add(claim.placement());

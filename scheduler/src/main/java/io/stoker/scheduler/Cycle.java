@@ -270,7 +270,7 @@ final class Cycle {
     void start(PendingJob job, List<Allocation> workers) {
         free.settle(job.spec().topology(), workers);
         placements.add(new GangPlacement(job.jobId(), workers));
-        rules.count(Run.start(job, now).withPlaces(workers.size()));
+        rules.count(Run.start(job, now), workers);
     }
 
     /// {@return whether this cycle may still plan anything for a waiting job}

@@ -70,7 +70,7 @@ final class MadeRoom {
         if (place.isEmpty()) {
             return false;
         }
-        cycle.rules.count(whole.withPlaces(place.size()));
+        cycle.rules.count(whole, place);
         cycle.countClaim(cycle.work() - before);
         cycle.settled.add(head.job().jobId());
         keptLast = place;

@@ -183,7 +183,7 @@ final class OwnedNodesPass {
             if (workers.isEmpty()) {
                 return List.of();
             }
-            cycle.rules.count(claim.withPlaces(workers.size()));
+            cycle.rules.count(claim, workers);
             cycle.countClaim(cycle.work() - before);
         }
         cycle.settled.add(job.job().jobId());

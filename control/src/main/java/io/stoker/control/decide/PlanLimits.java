@@ -72,7 +72,7 @@ final class PlanLimits {
                             rules.refuses(run, gang.workers())
                                     .ifPresentOrElse(
                                             why -> refuse(gang.jobId(), why, refused),
-                                            () -> rules.count(run)));
+                                            () -> rules.count(run, gang.workers())));
         }
         if (!later.isEmpty() && state.has(ClusterFeature.LIMITS_AFTER_EVICTIONS)) {
             plan.evictions()

@@ -209,7 +209,7 @@ public final class Defragmentation {
     private void take(QueuedJob job, MoveSearch.Moves moves) {
         long wanted = job.job().jobId();
         claim(job.job(), moves.place());
-        view.rules().count(Run.claim(job.job(), now, 0).withPlaces(moves.place().size()));
+        view.rules().count(Run.claim(job.job(), now, 0), moves.place());
         for (MoveSearch.Moved each : moves.moved()) {
             RunningGang gang = each.gang();
             evictions.add(new Eviction(gang.jobId(), gang.epoch(), Eviction.Why.MIGRATION, wanted));

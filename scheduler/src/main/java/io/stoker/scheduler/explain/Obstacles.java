@@ -69,7 +69,7 @@ public final class Obstacles {
         for (Claims.Claim claim : state.claims().all()) {
             if (claim.job().jobId() != job.jobId()) {
                 claimed.keep(claim.workers(), claim.job().spec().topology());
-                rules.count(Run.claimedStart(claim.job(), now).withPlaces(claim.workers().size()));
+                rules.count(Run.claimedStart(claim.job(), now), claim.workers());
             }
         }
         Set<PendingReason> found = new LinkedHashSet<>(rules.refusals(run));

@@ -1,10 +1,12 @@
 package io.stoker.scheduler.rule;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,8 @@ final class BorrowRule implements Rule {
 
     private final RuleContext context;
     private final Map<String, Long> planned = new TreeMap<>();
+    private final Map<String, Long> heldOnOwnNodes = new TreeMap<>();
+    private final Map<String, Long> plannedOnOwnNodes = new TreeMap<>();
 
     /// What is left of each queue's own quota; empty while it is out of date.
     private final Map<String, Long> left = new TreeMap<>();
@@ -61,7 +65,7 @@ final class BorrowRule implements Rule {
         left.put(NO_QUOTA, Math.max(0, uncovered));
         for (String queue : tenants.queues()) {
             long used = tenants.held(queue).protectedGpuMilli() + planned.getOrDefault(queue, 0L);
-            used = context.owners().isEmpty() ? used : Math.max(0, used - ownedBeyondQuota(queue));
+            used = context.owners().isEmpty() ? used : Math.max(0, used - onOwnNodes(queue));
             for (String source : sources(queue)) {
                 long part = Math.min(used, left.getOrDefault(source, 0L));
                 left.merge(source, -part, Long::sum);
@@ -75,6 +79,35 @@ final class BorrowRule implements Rule {
         return Math.max(
                 0,
                 context.owners().gpuMilli(queue) - context.tenants().spec(queue).quotaGpuMilli());
+    }
+
+    /// {@return what such jobs of the queue take on its own nodes, beyond its quota}
+    private long onOwnNodes(String queue) {
+        long maximum = ownedBeyondQuota(queue);
+        return maximum == 0
+                ? 0
+                : Math.min(
+                        maximum,
+                        heldOnOwnNodes.computeIfAbsent(queue, this::sumOnOwnNodes)
+                                + plannedOnOwnNodes.getOrDefault(queue, 0L));
+    }
+
+    private long sumOnOwnNodes(String queue) {
+        return context.tenants().held(queue).protectedGpuMilli() == 0
+                ? 0
+                : context.running().ofQueue(queue).stream()
+                        .mapToLong(gang -> ownPart(gang.job().spec(), gang.held()))
+                        .sum();
+    }
+
+    private long ownPart(JobSpec job, List<Allocation> workers) {
+        BitSet own = context.owners().nodesOf(job.queue());
+        return own.isEmpty() || !context.tenants().protects(job)
+                ? 0
+                : workers.stream()
+                        .filter(worker -> own.get(worker.nodeId()))
+                        .mapToLong(Allocation::gpuMilli)
+                        .sum();
     }
 
     /// {@return the queues whose quotas this one is entitled to, its own first}
@@ -94,8 +127,24 @@ final class BorrowRule implements Rule {
     }
 
     @Override
+    public void countPlaces(Run run, List<Allocation> workers) {
+        addOnOwnNodes(run.spec(), ownPart(run.spec(), workers));
+    }
+
+    @Override
     public void release(RunningGang gang, int sign) {
-        add(gang.job().spec(), -sign * gang.heldGpuMilli());
+        JobSpec job = gang.job().spec();
+        add(job, -sign * gang.heldGpuMilli());
+        if (!context.owners().isEmpty()) {
+            addOnOwnNodes(job, -sign * ownPart(job, gang.held()));
+        }
+    }
+
+    private void addOnOwnNodes(JobSpec job, long gpuMilli) {
+        if (gpuMilli != 0) {
+            plannedOnOwnNodes.merge(job.queue(), gpuMilli, Long::sum);
+            left.clear();
+        }
     }
 
     private void add(JobSpec job, long gpuMilli) {

@@ -35,6 +35,9 @@ interface Rule {
     /// Counts a run that is planned and not yet part of the state.
     default void count(Run run) {}
 
+    /// Names the places of a run that was just counted.
+    default void countPlaces(Run run, List<Allocation> workers) {}
+
     /// {@return whether a run still counts after it has ended}
     default boolean isCumulative() {
         return false;

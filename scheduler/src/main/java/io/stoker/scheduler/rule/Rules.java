@@ -236,6 +236,14 @@ public final class Rules {
         }
     }
 
+    /// Counts a planned run on these places.
+    public void count(Run run, List<Allocation> workers) {
+        count(run.withPlaces(workers.size()));
+        if (!context.owners().isEmpty()) {
+            rules.forEach(rule -> rule.countPlaces(run, workers));
+        }
+    }
+
     /// Counts a run as of some time: against everything if it runs then, otherwise against budgets
     /// alone.
     void count(Run run, boolean runsThen) {
@@ -258,7 +266,7 @@ public final class Rules {
     /// Counts the places that earlier plans have claimed.
     public Rules counting(Claims claims) {
         for (Claims.Claim claim : claims.all()) {
-            count(Run.claimedStart(claim.job(), context.now()).withPlaces(claim.workers().size()));
+            count(Run.claimedStart(claim.job(), context.now()), claim.workers());
         }
         return this;
     }

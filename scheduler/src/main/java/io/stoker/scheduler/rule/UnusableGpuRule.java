@@ -159,6 +159,11 @@ final class UnusableGpuRule implements Rule {
     }
 
     @Override
+    public void countPlaces(Run run, List<Allocation> workers) {
+        borrow.countPlaces(run, workers);
+    }
+
+    @Override
     public void release(RunningGang gang, int sign) {
         planned.merge(gang.job().spec().queue(), unusable.of(gang).times(-sign), Use::plus);
         if (context.tenants().quotaLayout().anyCapped()) {
