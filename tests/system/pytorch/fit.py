@@ -23,8 +23,12 @@ class Model(lightning.LightningModule):  # type: ignore[misc]
 
     def training_step(self, batch: torch.Tensor, index: int) -> Any:
         if self.global_step > self.first_step + 2:
+            self.trainer.strategy.barrier()
             Path("training").touch()
             self.trainer.should_stop = not self.endless
+            # Lightning saves inside the signal's handler, which deadlocks if another rank is in an all-reduce.
+            while self.endless and not self.trainer.received_sigterm:
+                time.sleep(0.05)
         time.sleep(0.05)
         return self.layer(batch).square().mean()
 
