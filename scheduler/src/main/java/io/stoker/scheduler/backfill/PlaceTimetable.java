@@ -72,7 +72,7 @@ final class PlaceTimetable implements Timetable {
             timelines.readUntil(promise.startAt());
             promises.put(promise.jobId(), promise);
             times.add(promise.endAt());
-            for (Allocation worker : promise.place()) {
+            for (Allocation worker : Timelines.summed(promise.place())) {
                 room &= fits(promise, worker);
                 timelines.add(promise, worker);
             }

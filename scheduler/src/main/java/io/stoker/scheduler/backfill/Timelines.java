@@ -7,6 +7,8 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.queue.Promises.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -121,7 +123,36 @@ final class Timelines {
     }
 
     void add(Promise promise) {
-        promise.closedTo(free, TopologyRules.NONE).forEach(worker -> add(promise, worker));
+        summed(promise.closedTo(free, TopologyRules.NONE)).forEach(worker -> add(promise, worker));
+    }
+
+    /// {@return the place with one sum for each node's workers that hold only CPU and memory} A
+    /// node may have thousands of those, and each question to its timeline reads all entries.
+    static List<Allocation> summed(List<Allocation> place) {
+        if (place.size() == 1) {
+            return place;
+        }
+        List<Allocation> all = new ArrayList<>();
+        Map<Integer, Allocation> sums = new TreeMap<>();
+        for (Allocation worker : place) {
+            if (worker.gpuMask() != 0 || worker.special()) {
+                all.add(worker);
+            } else {
+                sums.merge(worker.nodeId(), worker, Timelines::sum);
+            }
+        }
+        all.addAll(sums.values());
+        return all;
+    }
+
+    private static Allocation sum(Allocation one, Allocation other) {
+        return new Allocation(
+                one.rank(),
+                one.nodeId(),
+                0,
+                0,
+                one.cpuMilli() + other.cpuMilli(),
+                one.memoryMib() + other.memoryMib());
     }
 
     void remove(Promise promise) {
