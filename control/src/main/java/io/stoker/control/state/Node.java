@@ -73,16 +73,15 @@ public final class Node {
         if (holderCount == holders.length) {
             holders = Arrays.copyOf(holders, 2 * holderCount);
         }
+        worker.holderIndex = holderCount;
         holders[holderCount++] = worker;
     }
 
     @SuppressWarnings("NullAway") // Nobody reads beyond the count.
     void removeHolder(Worker worker) {
-        int place = --holderCount;
-        while (holders[place] != worker) {
-            place--;
-        }
-        holders[place] = holders[holderCount];
+        Worker last = holders[--holderCount];
+        last.holderIndex = worker.holderIndex;
+        holders[worker.holderIndex] = last;
         holders[holderCount] = null;
     }
 

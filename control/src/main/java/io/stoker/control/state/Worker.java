@@ -20,6 +20,10 @@ public final class Worker {
     Allocation allocation;
     WorkerState state = WorkerState.ORDERED;
     boolean holding = true;
+
+    /// Its index among the holders of its node, which may have 100,000.
+    int holderIndex;
+
     long startedAt;
     long exitedAt;
     @Nullable WorkerExit exit;
