@@ -2,6 +2,7 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.NamedResources;
 import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.queue.Promises.Promise;
@@ -152,7 +153,12 @@ final class Timelines {
                 0,
                 0,
                 one.cpuMilli() + other.cpuMilli(),
-                one.memoryMib() + other.memoryMib());
+                one.memoryMib() + other.memoryMib(),
+                0,
+                0,
+                0,
+                0,
+                NamedResources.NONE);
     }
 
     void remove(Promise promise) {
