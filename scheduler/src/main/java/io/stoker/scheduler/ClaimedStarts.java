@@ -20,45 +20,45 @@ final class ClaimedStarts {
     /// @param parts what is free of its place, and kept from others
     private record Waiting(Claims.Claim claim, Run run, List<Allocation> parts) {}
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final SchedulerState state;
     private final FreeIndex free;
     private final Rules rules;
     private final List<Waiting> waiting = new ArrayList<>();
 
-    ClaimedStarts(Cycle cycle) {
-        this.cycle = cycle;
-        this.state = cycle.state;
-        this.free = cycle.free;
-        this.rules = cycle.rules;
+    ClaimedStarts(PlanDraft draft) {
+        this.draft = draft;
+        this.state = draft.state;
+        this.free = draft.free;
+        this.rules = draft.rules;
     }
 
     /// Starts the gangs whose kept places are free by now, and keeps what is free of the others.
     void startOrKeep() {
         for (Claims.Claim claim : state.claims().all()) {
-            Run run = Run.claimedStart(claim.job(), cycle.now).withPlaces(claim.workers().size());
+            Run run = Run.claimedStart(claim.job(), draft.now).withPlaces(claim.workers().size());
             boolean due =
-                    claim.ready() && !cycle.queue.isSetAside(claim.job()) && !awaitsLimit(run);
+                    claim.ready() && !draft.queue.isSetAside(claim.job()) && !awaitsLimit(run);
             rules.count(run, claim.workers());
-            if (due && cycle.takes(run, claim.workers())) {
+            if (due && draft.takes(run, claim.workers())) {
                 free.settle(run.spec().topology(), claim.workers());
-                cycle.placements.add(claim.placement());
+                draft.placements.add(claim.placement());
                 continue;
             }
             boolean late = due && rules.excludes(run, claim.workers()).isPresent();
             if (late) {
                 // The victims stopped too late. The commit answers this start by dropping the
                 // claim.
-                cycle.placements.add(claim.placement());
+                draft.placements.add(claim.placement());
             }
             List<Allocation> parts =
-                    cycle.claimed.keepParts(claim.workers(), run.spec().topology());
+                    draft.claimed.keepParts(claim.workers(), run.spec().topology());
             // Simulated workers always stop in time.
             if (due && !late && run.spec().realm() == Realm.REAL) {
                 waiting.add(new Waiting(claim, run, parts));
             }
         }
-        cycle.claimed.reservePower();
+        draft.claimed.reservePower();
     }
 
     /// A victim counts against the limits of its queue, partition and QOS until it is gone, even if
@@ -75,16 +75,16 @@ final class ClaimedStarts {
     /// queue.
     void startElsewhere() {
         for (Waiting one : waiting) {
-            if (cycle.isFull() || cycle.spent() > Cycle.BUDGET / 2) {
+            if (draft.isFull() || draft.budget.spent() > CycleBudget.STEPS / 2) {
                 return;
             }
             int mark = free.mark();
             one.parts().forEach(free::vacate);
             List<Allocation> place = search(one.claim());
-            if (!place.isEmpty() && cycle.takes(one.run(), place)) {
+            if (!place.isEmpty() && draft.takes(one.run(), place)) {
                 free.settle(one.run().spec().topology(), place);
-                cycle.claimed.forget(one.claim().workers(), one.parts());
-                cycle.placements.add(new GangPlacement(one.run().jobId(), place));
+                draft.claimed.forget(one.claim().workers(), one.parts());
+                draft.placements.add(new GangPlacement(one.run().jobId(), place));
                 free.commit(mark);
             } else {
                 free.rollback(mark);
@@ -96,18 +96,18 @@ final class ClaimedStarts {
     private List<Allocation> search(Claims.Claim claim) {
         PendingJob job = claim.job();
         int size = claim.workers().size();
-        Shape.Key whole = Shape.Key.of(job.spec(), job.avoidNodes(), false).at(job, cycle.now);
+        Shape.Key whole = Shape.Key.of(job.spec(), job.avoidNodes(), false).at(job, draft.now);
         Shape.Key gang =
                 size == job.spec().places()
                         ? whole
                         : whole.withoutSpares(Math.min(size, job.spec().workers()));
         int mark = free.mark();
         List<Allocation> place =
-                cycle.view
+                draft.view
                         .search(
-                                Run.start(job, cycle.now).withPlaces(size),
+                                Run.start(job, draft.now).withPlaces(size),
                                 () ->
-                                        cycle.placer.place(
+                                        draft.placer.place(
                                                 job.jobId(),
                                                 gang,
                                                 free.target(gang.realm(), gang.worker().gpus())))

@@ -20,7 +20,7 @@ import java.util.Set;
 /// those who may make others wait, and those for whom others may be stopped.
 final class DemandWalk {
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final Realm realm;
     private final PendingQueue queue;
     private final TimeGuard guard;
@@ -34,10 +34,10 @@ final class DemandWalk {
     /// Demands of which all resting shapes are in `resting`, and not only the first.
     private final Set<Demand> listed = new LinkedHashSet<>();
 
-    DemandWalk(Cycle cycle, Realm realm, TimeGuard guard, JobTrial trial) {
-        this.cycle = cycle;
+    DemandWalk(PlanDraft draft, Realm realm, TimeGuard guard, JobTrial trial) {
+        this.draft = draft;
         this.realm = realm;
-        this.queue = cycle.queue;
+        this.queue = draft.queue;
         this.guard = guard;
         this.trial = trial;
     }
@@ -54,25 +54,25 @@ final class DemandWalk {
             } else {
                 demand.refusedHead().ifPresent(resting::add);
             }
-            if (cycle.preemption.isPresent()) {
+            if (draft.preemption.isPresent()) {
                 refusedOnes.addAll(demand.refused());
                 refusedTogether(demand);
             }
         }
-        while (!demands.isEmpty() && !cycle.isFull()) {
+        while (!demands.isEmpty() && !draft.isFull()) {
             // What was refused rests, so the next cycle goes on here. Preemption has its own
             // budget.
-            if (cycle.preemption.isEmpty()
+            if (draft.preemption.isEmpty()
                     && trial.passedOver().isEmpty()
-                    && cycle.spent() > Cycle.BUDGET) {
-                cycle.goOn();
+                    && draft.budget.spent() > CycleBudget.STEPS) {
+                draft.budget.end(CycleBudget.Ending.OUT_OF_STEPS);
                 return;
             }
-            cycle.count(Cycle.TURN_WORK);
+            draft.budget.count(CycleBudget.TURN_WORK);
             Demand demand = demands.first();
             QueuedJob head = demand.ready().first().head();
             makeRoomBefore(Optional.of(head));
-            if (cycle.endsEarly()) {
+            if (draft.budget.endsEarly()) {
                 return;
             }
             while (!resting.isEmpty() && resting.peek().before(head)) {
@@ -87,7 +87,7 @@ final class DemandWalk {
                 attempt(demand, head);
             }
             if (!demands.isEmpty()) {
-                cycle.interruptIfDue();
+                draft.budget.interruptIfDue();
             }
         }
         if (demands.isEmpty()) {
@@ -118,7 +118,7 @@ final class DemandWalk {
     /// Lists shapes that were refused with all of their demand, for [#makeRoomBefore].
     private void refusedTogether(Demand demand) {
         if (demand.exhausted().isPresent()
-                && (cycle.preemption.isPresent() || cycle.policy.elastic())) {
+                && (draft.preemption.isPresent() || draft.policy.elastic())) {
             for (Shape shape : demand.ready().items()) {
                 if (!queue.paused(shape.key().queue())) {
                     refusedOnes.add(shape);
@@ -133,7 +133,7 @@ final class DemandWalk {
         while (moves(next)) {
             // The first in line comes first, whatever it is.
         }
-        while (!refusedOnes.isEmpty() && !cycle.endsEarly()) {
+        while (!refusedOnes.isEmpty() && !draft.budget.endsEarly()) {
             Shape shape = refusedOnes.element();
             QueuedJob head = shape.head();
             if (next.isPresent() && !head.before(next.get())) {
@@ -151,8 +151,8 @@ final class DemandWalk {
                 // Those who were stopped for it may come before the next that rests.
             }
             if (!refusedOnes.isEmpty()) {
-                cycle.count(1);
-                cycle.interruptIfDue();
+                draft.budget.count(1);
+                draft.budget.interruptIfDue();
             }
         }
     }

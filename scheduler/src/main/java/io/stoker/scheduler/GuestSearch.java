@@ -69,7 +69,7 @@ final class GuestSearch {
         }
         for (RunningGang spared : victims.reversed()) {
             List<RunningGang> fewer = victims.stream().filter(gang -> gang != spared).toList();
-            List<Allocation> still = steps > Cycle.BUDGET / 4 ? List.of() : without(fewer);
+            List<Allocation> still = steps > CycleBudget.STEPS / 4 ? List.of() : without(fewer);
             if (!still.isEmpty()) {
                 victims = fewer;
                 place = still;

@@ -61,7 +61,7 @@ final class IdleTurns {
 
     private record Size(Demand demand, int workers) {}
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final TimeGuard guard;
     private final OptionalLong windowMillis;
     private final boolean mayAskRules;
@@ -69,10 +69,10 @@ final class IdleTurns {
     private final Map<Size, Effect> effects = new LinkedHashMap<>();
 
     /// @param windowMillis [Openings#ANY] while nobody has a reservation; empty to skip nothing
-    IdleTurns(Cycle cycle, TimeGuard guard, OptionalLong windowMillis, boolean mayAskRules) {
-        this.cycle = cycle;
+    IdleTurns(PlanDraft draft, TimeGuard guard, OptionalLong windowMillis, boolean mayAskRules) {
+        this.draft = draft;
         this.guard = guard;
-        this.screen = cycle.preemption.map(by -> by.screen());
+        this.screen = draft.preemption.map(by -> by.screen());
         this.windowMillis = windowMillis;
         this.mayAskRules = mayAskRules;
     }
@@ -86,36 +86,36 @@ final class IdleTurns {
         if (exhausted && window != Openings.ANY) {
             return new Skip(Effect.NONE, window, false, null);
         }
-        if (cycle.state.running().tenants().hasBudget(lane.queue())) {
+        if (draft.state.running().tenants().hasBudget(lane.queue())) {
             return Skip.NOTHING;
         }
         Run run = lane.sample();
-        PendingReason quota = cycle.rules.quota().flatMap(rule -> rule.refuses(run)).orElse(null);
+        PendingReason quota = draft.rules.quota().flatMap(rule -> rule.refuses(run)).orElse(null);
         if (quota != null) {
             return needsTurnAtQuota(lane)
                     ? Skip.NOTHING
                     : new Skip(exhausted ? Effect.NONE : Effect.LIMITED, window, false, quota);
         }
         Effect effect =
-                window == Openings.ANY || lane.statesPower() && cycle.free.power().active()
+                window == Openings.ANY || lane.statesPower() && draft.free.power().active()
                         ? Effect.UNKNOWN
                         : effects.computeIfAbsent(
                                 new Size(lane.demand(), lane.workers()), _ -> effect(lane));
         if (effect == Effect.UNKNOWN) {
             return Skip.NOTHING;
         }
-        boolean asksRules = !lane.isUniform() || !cycle.rules.admitsSimilarButForQuota(run);
+        boolean asksRules = !lane.isUniform() || !draft.rules.admitsSimilarButForQuota(run);
         return asksRules && !mayAskRules ? Skip.NOTHING : new Skip(effect, window, asksRules, null);
     }
 
     private boolean needsTurnAtQuota(Lane lane) {
         // A turn sets an alarm for the end of a victim's minimum run time.
         return !lane.hasOneSize()
-                || screen.isPresent() && cycle.state.running().anyMinRun(lane.queue());
+                || screen.isPresent() && draft.state.running().anyMinRun(lane.queue());
     }
 
     private Effect effect(Lane lane) {
-        var target = lane.demand().target(cycle.free);
+        var target = lane.demand().target(draft.free);
         if (target.fitting() < lane.workers()) {
             lane.demand().untried(target.shortage());
             return Effect.REFUSED;
@@ -147,12 +147,12 @@ final class IdleTurns {
         for (; at < lane.end(); at = lane.find(lane.next(at), room, out)) {
             Shape shape = lane.at(at);
             if (shape.placed().passed() == 0) {
-                cycle.count(1);
+                draft.budget.count(1);
                 PendingJob job = shape.head().job();
 
                 // A review cannot end at the budget, but turns can.
                 QuotaScreen.Result result =
-                        cycle.spent() > Cycle.BUDGET
+                        draft.budget.spent() > CycleBudget.STEPS
                                 ? QuotaScreen.Result.UNKNOWN
                                 : screen.orElseThrow().test(lane, job);
                 if (result == QuotaScreen.Result.UNKNOWN) {

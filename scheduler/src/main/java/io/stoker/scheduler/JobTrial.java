@@ -37,7 +37,7 @@ final class JobTrial {
     /// The owner may start later in the same cycle, which no event tells.
     private static final long OWNER_RETRY_MILLIS = 10_000;
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
 
     private final PendingQueue queue;
     private final FreeIndex free;
@@ -54,19 +54,19 @@ final class JobTrial {
     private final Set<Demand.Key> passedOver = new LinkedHashSet<>();
     private final Set<Demand> passedOverDemands = new LinkedHashSet<>();
 
-    JobTrial(Cycle cycle, Realm realm, TimeGuard guard) {
-        this.cycle = cycle;
-        this.protection = new Protection(cycle, realm);
-        this.owners = new QuotaOwners(cycle, realm);
+    JobTrial(PlanDraft draft, Realm realm, TimeGuard guard, OwnedNodesPass owned) {
+        this.draft = draft;
+        this.protection = new Protection(draft, realm);
+        this.owners = new QuotaOwners(draft, realm);
         this.borrowed = new BorrowerReservation(guard, owners);
-        this.queue = cycle.queue;
-        this.free = cycle.free;
+        this.queue = draft.queue;
+        this.free = draft.free;
 
-        this.now = cycle.now;
-        this.view = cycle.view;
-        this.sizes = cycle.sizes;
+        this.now = draft.now;
+        this.view = draft.view;
+        this.sizes = draft.sizes;
         this.guard = guard;
-        this.made = new MadeRoom(cycle, realm, guard);
+        this.made = new MadeRoom(draft, realm, guard, owned);
     }
 
     /// {@return the demands of which a job was left out of this cycle alone}
@@ -88,7 +88,7 @@ final class JobTrial {
 
     /// {@return whether all others must wait for a job that was refused}
     boolean allWait() {
-        return cycle.policy.strict() && protection.head().isPresent();
+        return draft.policy.strict() && protection.head().isPresent();
     }
 
     /// {@return the job that others may not pass, if there is one}
@@ -129,24 +129,24 @@ final class JobTrial {
     /// @return whether others make room for it
     boolean look(Demand demand, QueuedJob head) {
         Shape shape = head.shape();
-        if (cycle.settled.contains(head.job().jobId())) {
-            cycle.pass(shape);
+        if (draft.settled.contains(head.job().jobId())) {
+            draft.cursors.pass(shape);
             return false;
         }
         if (queue.isSetAside(head.job())) {
             passOver(demand);
-            cycle.skip(shape);
+            draft.cursors.skip(shape);
             return false;
         }
-        cycle.look();
+        draft.look();
         Optional<PendingReason> refusal = sizes.refuses(head);
         Optional<QueuedJob> owner =
                 refusal.isEmpty() ? owners.delayedByStartOf(head) : Optional.empty();
         if (owner.isPresent()) {
-            cycle.barred.put(shape.key(), new PendingReason.Priority(owner.get().job().jobId()));
+            draft.barred.put(shape.key(), new PendingReason.Priority(owner.get().job().jobId()));
             queue.alarms().set(shape, now + OWNER_RETRY_MILLIS);
             passOver(demand);
-            cycle.skip(shape);
+            draft.cursors.skip(shape);
             return false;
         }
         if (refusal.isEmpty()) {
@@ -162,7 +162,7 @@ final class JobTrial {
     /// A rule refuses the job. Its shape rests, unless the rules admit a shorter job of it.
     private void limit(Demand demand, QueuedJob head, PendingReason reason) {
         Shape shape = head.shape();
-        long retryAt = cycle.rules.retryAt(reason);
+        long retryAt = draft.rules.retryAt(reason);
         if (retryAt != 0) {
             queue.alarms().set(shape, retryAt);
             Optional<QueuedJob> shorter = shape.placed().firstShorter(head.runMillis());
@@ -171,13 +171,13 @@ final class JobTrial {
             }
             if (shorter.isPresent()) {
                 QueuedJob next = shorter.get();
-                cycle.barred.put(shape.key(), reason);
-                cycle.move(shape, cursor -> cursor.skipWhile(job -> job.before(next)));
+                draft.barred.put(shape.key(), reason);
+                draft.cursors.move(shape, cursor -> cursor.skipWhile(job -> job.before(next)));
                 return;
             }
         }
 
-        shape.setLimitedAt(cycle.state.running().tenants().version(head.job().spec()));
+        shape.setLimitedAt(draft.state.running().tenants().version(head.job().spec()));
         rest(demand, shape, reason, Shape.Rest.LIMITED);
         Optional<Held> full = heldAtLimit(head.job(), reason);
         // A learned order, or a queue's own, ranks by all shapes in line.
@@ -187,14 +187,14 @@ final class JobTrial {
                 && !(queue.order() instanceof LearnedOrder)) {
             demand.park(shape, full.get(), queue.lanes());
         } else {
-            cycle.preemption.ifPresent(by -> by.retryInQuota(shape, head.job()));
+            draft.preemption.ifPresent(by -> by.retryInQuota(shape, head.job()));
         }
     }
 
     /// {@return the use that must change before the job can start} Empty when the refusal counts
     /// planned runs, or preemption might lift it.
     private Optional<Held> heldAtLimit(PendingJob job, PendingReason reason) {
-        Tenants tenants = cycle.state.running().tenants();
+        Tenants tenants = draft.state.running().tenants();
         Optional<Held> full =
                 switch (reason) {
                     case PendingReason.UserLimit limit ->
@@ -208,7 +208,7 @@ final class JobTrial {
                 };
         boolean ofUser = reason instanceof PendingReason.UserLimit;
         return full.filter(
-                _ -> cycle.preemption.filter(by -> by.mayLiftLimit(job, ofUser)).isEmpty());
+                _ -> draft.preemption.filter(by -> by.mayLiftLimit(job, ofUser)).isEmpty());
     }
 
     private static Optional<Held> ifHolds(Held held, int jobs, long gpuMilli) {
@@ -226,16 +226,16 @@ final class JobTrial {
             return false;
         }
         Target target = demand.target(free);
-        long before = cycle.work();
+        long before = draft.budget.work();
         Run run = Run.start(head.job(), now);
         Exclusions excluded = exclusions(run, room);
         Shape.Key gang = shape.key().at(head.job(), now);
         Placer.Outcome outcome =
                 room == TimeGuard.Room.TOO_LITTLE
                         ? NOWHERE
-                        : cycle.preferred.place(
+                        : draft.preferred.place(
                                 run,
-                                cycle.state.windows().selections().inputNodes(head.job()),
+                                draft.state.windows().selections().inputNodes(head.job()),
                                 excluded,
                                 () -> sizes.place(head, gang, target));
         guard.leave();
@@ -243,15 +243,15 @@ final class JobTrial {
                 outcome.workers().isEmpty() ? takePromised(run, head) : outcome.workers();
         if (workers.isEmpty()
                 && room != TimeGuard.Room.OPEN
-                && cycle.rules.refuses(run).isEmpty()
+                && draft.rules.refuses(run).isEmpty()
                 && guard.relocatesFor(head)) {
             workers = takePromised(run, head);
         }
         if (!workers.isEmpty()) {
-            cycle.start(head.job(), workers);
+            draft.start(head.job(), workers);
             guard.placed(head, workers);
-            cycle.countStart(Cycle.TURN_WORK + cycle.work() - before);
-            cycle.pass(shape);
+            draft.budget.countStart(CycleBudget.TURN_WORK + draft.budget.work() - before);
+            draft.cursors.pass(shape);
             return false;
         }
         boolean behind = protection.affects(demand);
@@ -279,21 +279,21 @@ final class JobTrial {
     }
 
     private Exclusions exclusions(Run run, TimeGuard.Room room) {
-        return room == TimeGuard.Room.TOO_LITTLE ? Exclusions.NONE : cycle.rules.exclusions(run);
+        return room == TimeGuard.Room.TOO_LITTLE ? Exclusions.NONE : draft.rules.exclusions(run);
     }
 
     private void noteExcluded(QueuedJob head, TimeGuard.Room room, Exclusions excluded) {
         Shape shape = head.shape();
         // Promises go by a job's time limit, which its expected run time does not tell.
-        if (cycle.state.promised().isEmpty() || room == TimeGuard.Room.TOO_LITTLE) {
-            if (excluded.isEmpty() || !cycle.state.windows().anyReserved()) {
+        if (draft.state.promised().isEmpty() || room == TimeGuard.Room.TOO_LITTLE) {
+            if (excluded.isEmpty() || !draft.state.windows().anyReserved()) {
                 shape.placed().setTooLongMillis(head.runMillis());
             } else {
                 shape.placed().setTooLongByLimit(head, room == TimeGuard.Room.OPEN);
             }
         }
         if (room == TimeGuard.Room.OPEN && !protection.affects(excluded)) {
-            excluded.reason().ifPresent(why -> cycle.barred.put(shape.key(), why));
+            excluded.reason().ifPresent(why -> draft.barred.put(shape.key(), why));
         }
         long until = shape.key().waitsUntil(head.job(), now);
         if (until != 0 && protection.affects(shape.demand())) {
@@ -308,8 +308,8 @@ final class JobTrial {
         boolean taken =
                 !place.isEmpty()
                         && PlaceShape.mismatch(run.spec(), place).isEmpty()
-                        && cycle.rules.refuses(run.withPlaces(place.size())).isEmpty()
-                        && cycle.takes(run, place);
+                        && draft.rules.refuses(run.withPlaces(place.size())).isEmpty()
+                        && draft.takes(run, place);
         return taken ? place : List.of();
     }
 
@@ -326,17 +326,17 @@ final class JobTrial {
                 return;
             }
         }
-        if (cycle.mayGrow(demand.key().realm())) {
+        if (draft.mayGrow(demand.key().realm())) {
             leftOut.add(job);
         }
         if (guard.hearsAll() && guard.asksForMore()) {
-            cycle.pass(job.shape());
+            draft.cursors.pass(job.shape());
         } else {
-            cycle.skip(job.shape());
+            draft.cursors.skip(job.shape());
         }
-        if (cycle.policy.backfill().equals("none")
+        if (draft.policy.backfill().equals("none")
                 && job.shape().placed().tooLongMillis() != Long.MAX_VALUE) {
-            cycle.move(job.shape(), JobCursor::skipTooLong);
+            draft.cursors.move(job.shape(), JobCursor::skipTooLong);
         }
     }
 
@@ -356,9 +356,9 @@ final class JobTrial {
             return false;
         }
         guard.breakPromises();
-        cycle.start(job.job(), workers);
+        draft.start(job.job(), workers);
         guard.placed(job, workers);
-        cycle.pass(job.shape());
+        draft.cursors.pass(job.shape());
         return true;
     }
 
@@ -380,8 +380,8 @@ final class JobTrial {
 
     private void rest(Demand demand, Shape shape, PendingReason reason, Shape.Rest where) {
         shape.setReason(reason);
-        if (cycle.refusals.size() < CycleReport.MOST_REFUSALS) {
-            cycle.refusals.add(
+        if (draft.refusals.size() < CycleReport.MOST_REFUSALS) {
+            draft.refusals.add(
                     new CycleReport.Refusal(
                             shape.head().job().jobId(), shape.waiting(), shape.reason()));
         }
@@ -395,8 +395,8 @@ final class JobTrial {
     /// rules let it start.
     void refused(QueuedJob head) {
         Shape shape = head.shape();
-        if (cycle.preemption.isEmpty()
-                && cycle.policy.elastic()
+        if (draft.preemption.isEmpty()
+                && draft.policy.elastic()
                 && !shape.placed().atEnd()
                 && shape.head() == head
                 && makesRoom(shape)) {
@@ -421,7 +421,7 @@ final class JobTrial {
     }
 
     boolean mayStart(QueuedJob job) {
-        return cycle.isCandidate(job.job()) && sizes.refuses(job).isEmpty();
+        return draft.isCandidate(job.job()) && sizes.refuses(job).isEmpty();
     }
 
     /// {@return the jobs that were left out of this cycle alone; noted only where gangs may grow}

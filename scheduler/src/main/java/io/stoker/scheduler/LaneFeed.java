@@ -103,7 +103,7 @@ final class LaneFeed {
         }
     }
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final TimeGuard guard;
     private final JobTrial trial;
     private final OrderedLine line;
@@ -131,29 +131,29 @@ final class LaneFeed {
     /// Whether jobs are left out that had their turn in an earlier cycle of this round.
     private boolean resumed;
 
-    LaneFeed(Cycle cycle, TimeGuard guard, JobTrial trial, OrderedLine line) {
-        this.cycle = cycle;
+    LaneFeed(PlanDraft draft, TimeGuard guard, JobTrial trial, OrderedLine line) {
+        this.draft = draft;
         this.guard = guard;
         this.trial = trial;
         this.line = line;
-        this.refusals = new RuleRefusals(cycle);
-        this.lastStart = new LastStart(cycle, guard);
-        this.walk = cycle.queue.lanes().nextWalk();
+        this.refusals = new RuleRefusals(draft);
+        this.lastStart = new LastStart(draft, guard);
+        this.walk = draft.queue.lanes().nextWalk();
     }
 
     void start(Realm realm, List<Lane> lanes) {
         // Moves and growth read which jobs were refused.
         boolean skipsIdle =
-                cycle.queue.shapeCount() > FEW_SHAPES
-                        && cycle.defragmentation.isEmpty()
-                        && !cycle.mayGrow(realm)
-                        && cycle.view.kept().isEmpty()
+                draft.queue.shapeCount() > FEW_SHAPES
+                        && draft.defragmentation.isEmpty()
+                        && !draft.mayGrow(realm)
+                        && draft.view.kept().isEmpty()
                         && !guard.hearsAll()
-                        && !cycle.queue.hasOwnOrders();
+                        && !draft.queue.hasOwnOrders();
         Map<Lane.Group, List<Feed>> byGroup = new LinkedHashMap<>();
         for (Lane lane : lanes) {
             String queue = lane.queue();
-            if (!cycle.queue.paused(queue) && (isLarge(lane) || anyTakesTurns(lane))) {
+            if (!draft.queue.paused(queue) && (isLarge(lane) || anyTakesTurns(lane))) {
                 Feed feed = new Feed(lane);
                 feeds.put(lane, feed);
                 if (isLarge(lane)) {
@@ -168,7 +168,7 @@ final class LaneFeed {
                 offer(feed);
             }
         }
-        cycle.count(lanes.size());
+        draft.budget.count(lanes.size());
         if (line instanceof RankedLine) {
             byGroup.forEach((group, ofQueue) -> unreached.put(group.queue(), List.copyOf(ofQueue)));
         }
@@ -190,7 +190,7 @@ final class LaneFeed {
     private boolean isLarge(Lane lane) {
         return lane.size() > SMALL_LANE
                 && lane.plain()
-                && cycle.state.running().tenants().isUnlimited(lane.queue());
+                && draft.state.running().tenants().isUnlimited(lane.queue());
     }
 
     /// A lane that its quota refused rests whole until a gang ends.
@@ -198,7 +198,7 @@ final class LaneFeed {
         if (takesTurns(lane.first().shape())) {
             return true;
         }
-        cycle.count(lane.size() / SHAPES_PER_STEP);
+        draft.budget.count(lane.size() / SHAPES_PER_STEP);
         for (Shape shape : lane.between(0, lane.end())) {
             if (takesTurns(shape)) {
                 return true;
@@ -244,9 +244,9 @@ final class LaneFeed {
         if (skips
                 && shape.placed().tooLongMillis() != Long.MAX_VALUE
                 && shape.last().job().spec().reservation().isEmpty()
-                && !cycle.state.running().tenants().hasBudget(shape.key().queue())) {
-            cycle.move(shape, JobCursor::skipTooLong);
-            if (shape.placed().isAhead() && cycle.preemption.isPresent()) {
+                && !draft.state.running().tenants().hasBudget(shape.key().queue())) {
+            draft.cursors.move(shape, JobCursor::skipTooLong);
+            if (shape.placed().isAhead() && draft.preemption.isPresent()) {
                 ahead.add(shape);
             }
         }
@@ -260,7 +260,7 @@ final class LaneFeed {
                     && shape.rest() == Shape.Rest.READY
                     && shape.placed().isAhead()) {
                 line.withdraw(shape);
-                cycle.move(shape, cursor -> cursor.rewind(line::hadTurn));
+                draft.cursors.move(shape, cursor -> cursor.rewind(line::hadTurn));
                 if (!shape.placed().atEnd()) {
                     line.again(shape);
                 }
@@ -285,10 +285,10 @@ final class LaneFeed {
     /// A shape had a turn.
     void after(Shape shape) {
         Feed feed = feedOf(shape);
-        if (cycle.preemption.isPresent()) {
-            afterPreemption(feed, cycle.preemption.get());
+        if (draft.preemption.isPresent()) {
+            afterPreemption(feed, draft.preemption.get());
         }
-        int now = cycle.placements.size() + claims;
+        int now = draft.placements.size() + claims;
         reviewDue |= now != reviewedAt;
         reviewedAt = now;
         if (skips ? now != taken : maySkip()) {
@@ -337,7 +337,7 @@ final class LaneFeed {
         if (guard.head().isPresent()) {
             return guard.windowMillis();
         }
-        return cycle.rules.quota().isPresent()
+        return draft.rules.quota().isPresent()
                 ? OptionalLong.of(Openings.ANY)
                 : OptionalLong.empty();
     }
@@ -350,16 +350,16 @@ final class LaneFeed {
         windowMillis = window;
         reviewDue = false;
         reviews++;
-        idle = new IdleTurns(cycle, guard, window, refusals.asked() < maxReviewSteps());
+        idle = new IdleTurns(draft, guard, window, refusals.asked() < maxReviewSteps());
         skipIdleTurns(others, idle);
     }
 
     private long maxReviewSteps() {
-        return (long) REVIEW_STEPS_PER_SHAPE * cycle.queue.shapeCount();
+        return (long) REVIEW_STEPS_PER_SHAPE * draft.queue.shapeCount();
     }
 
     private void skipIdleTurns(List<Feed> some, IdleTurns turns) {
-        cycle.count(some.size());
+        draft.budget.count(some.size());
         List<Feed> withdrawn = new ArrayList<>();
         for (Feed feed : some) {
             IdleTurns.Skip next =
@@ -386,7 +386,7 @@ final class LaneFeed {
     private boolean mayTakeReservation(Lane lane) {
         return trial.borrowed.isProvisional()
                 && (!lane.hasOneSize()
-                        || cycle.preemption.orElseThrow().similarMayReclaim(lane.first().job()));
+                        || draft.preemption.orElseThrow().similarMayReclaim(lane.first().job()));
     }
 
     /// Applies the skipped turns that have gone by, and goes back to the first that has not.
@@ -408,13 +408,13 @@ final class LaneFeed {
         long retryAt = 0;
         if (effect == IdleTurns.Effect.LIMITED) {
             lane.demand().limited(lane, Objects.requireNonNull(feed.skip.quota()));
-            if (cycle.preemption.isPresent()) {
-                minPriority = cycle.preemption.get().minRetryPriority(lane.queue());
-                retryAt = cycle.preemption.get().quotaRetryAt();
+            if (draft.preemption.isPresent()) {
+                minPriority = draft.preemption.get().minRetryPriority(lane.queue());
+                retryAt = draft.preemption.get().quotaRetryAt();
             }
         }
         Shape[] skipped = lane.between(feed.skippedFrom, feed.position);
-        cycle.count(skipped.length / SHAPES_PER_STEP);
+        draft.budget.count(skipped.length / SHAPES_PER_STEP);
         for (Shape shape : skipped) {
             if (shape.rest() != Shape.Rest.READY || shape.hasJoined(walk)) {
                 continue;
@@ -435,7 +435,7 @@ final class LaneFeed {
 
     private void passLongJobs(Feed feed, Shape shape) {
         if (!line.hadTurn(shape.last()) && shape.join(walk)) {
-            cycle.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
+            draft.cursors.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
             shape.placed().markPassedTooLong();
             skipTooLong(shape);
             if (!shape.placed().atEnd()) {
@@ -478,16 +478,16 @@ final class LaneFeed {
         return guard.head().isPresent()
                 && !guard.asksForMore()
                 && !trial.borrowed.isProvisional()
-                && cycle.view.kept().isEmpty()
-                && !cycle.policy.elastic()
-                && !cycle.queue.hasOwnOrders();
+                && draft.view.kept().isEmpty()
+                && !draft.policy.elastic()
+                && !draft.queue.hasOwnOrders();
     }
 
     /// Asks the guard what may start now, and searches the lane again if that is more than before.
     private void review(Feed feed) {
         Optional<Openings> before = feed.openings;
         feed.explained = false;
-        feed.openings = guard.openings(feed.first, cycle.preemption.isPresent());
+        feed.openings = guard.openings(feed.first, draft.preemption.isPresent());
         if (before.isPresent() && feed.openings.filter(before.get()::cover).isEmpty()) {
             // Without GPUs left, a shape whose first job's turn has gone by gets no other.
             boolean exhausted = feed.first.demand().exhausted().isPresent();
@@ -534,13 +534,13 @@ final class LaneFeed {
                 && trial.anyRefused()
                 && !guard.asksForMore()
                 && !mayTakeHeld(lane)
-                && lane.demand().target(cycle.free).fitting() < lane.workers();
+                && lane.demand().target(draft.free).fitting() < lane.workers();
     }
 
     private boolean mayTakeHeld(Lane lane) {
-        return cycle.preemption.filter(by -> !by.hasNoVictim(lane.first().job())).isPresent()
-                || cycle.defragmentation.isPresent()
-                || cycle.mayGrow(lane.demand().key().realm());
+        return draft.preemption.filter(by -> !by.hasNoVictim(lane.first().job())).isPresent()
+                || draft.defragmentation.isPresent()
+                || draft.mayGrow(lane.demand().key().realm());
     }
 
     private int find(Feed feed) {
@@ -552,7 +552,7 @@ final class LaneFeed {
         if (feed.openings.isPresent() && feed.position < feed.lane.end()) {
             int found = feed.lane.find(feed.position, feed.openings.get(), feed.ruledOut);
             if (found != feed.position) {
-                cycle.count((found - feed.position) / SHAPES_PER_STEP);
+                draft.budget.count((found - feed.position) / SHAPES_PER_STEP);
                 if (!feed.explained) {
                     feed.explained = true;
                     explainLeftOut(feed.first);
@@ -564,7 +564,7 @@ final class LaneFeed {
     }
 
     private void explainLeftOut(Shape shape) {
-        Target target = shape.demand().target(cycle.free);
+        Target target = shape.demand().target(draft.free);
         if (target.fitting() >= shape.key().workers()) {
             trial.passOver(shape.demand());
         } else {
@@ -588,9 +588,9 @@ final class LaneFeed {
     private void catchUp(Feed feed, Shape shape) {
         if (!line.hadTurn(shape.last())
                 && TurnWalk.mayBeTried(shape)
-                && shape.demand().target(cycle.free).fitting() >= shape.key().workers()
+                && shape.demand().target(draft.free).fitting() >= shape.key().workers()
                 && shape.join(walk)) {
-            cycle.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
+            draft.cursors.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
             shape.placed().markPassedTooLong();
             add(feed, shape);
         }

@@ -20,7 +20,7 @@ final class LastStart {
         boolean hasTurnsLeft();
     }
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final TimeGuard guard;
     private final boolean makesRoom;
 
@@ -29,13 +29,13 @@ final class LastStart {
 
     private boolean passed;
 
-    LastStart(Cycle cycle, TimeGuard guard) {
-        this.cycle = cycle;
+    LastStart(PlanDraft draft, TimeGuard guard) {
+        this.draft = draft;
         this.guard = guard;
         this.makesRoom =
-                cycle.preemption.isPresent()
-                        || cycle.policy.elastic()
-                        || !cycle.state.owners().isEmpty();
+                draft.preemption.isPresent()
+                        || draft.policy.elastic()
+                        || !draft.state.owners().isEmpty();
     }
 
     /// A shape had its turn, and all lanes were reviewed after it.
@@ -60,7 +60,7 @@ final class LastStart {
         Lane lane = turns.lane();
         return turns.hasTurnsLeft()
                 && lane.demand().exhausted().isEmpty()
-                && (!lane.plain() || lane.demand().target(cycle.free).fitting() >= lane.workers());
+                && (!lane.plain() || lane.demand().target(draft.free).fitting() >= lane.workers());
     }
 
     /// {@return whether the lane's remaining turns would do nothing}

@@ -64,7 +64,7 @@ final class LoneStart {
                                 now,
                                 1,
                                 0,
-                                Cycle.TURN_WORK + workers.size(),
+                                CycleBudget.TURN_WORK + workers.size(),
                                 1,
                                 List.of(),
                                 Optional.empty(),

@@ -17,7 +17,8 @@ import java.util.Optional;
 /// stopped, and those who were stopped are found another place. One for each realm and cycle.
 final class MadeRoom {
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
+    private final OwnedNodesPass owned;
     private final Realm realm;
     private final Optional<Preemption> preemption;
     private final TimeGuard guard;
@@ -25,10 +26,11 @@ final class MadeRoom {
 
     private List<Allocation> keptLast = List.of();
 
-    MadeRoom(Cycle cycle, Realm realm, TimeGuard guard) {
-        this.cycle = cycle;
+    MadeRoom(PlanDraft draft, Realm realm, TimeGuard guard, OwnedNodesPass owned) {
+        this.draft = draft;
+        this.owned = owned;
         this.realm = realm;
-        this.preemption = cycle.preemption;
+        this.preemption = draft.preemption;
         this.guard = guard;
     }
 
@@ -40,63 +42,63 @@ final class MadeRoom {
     /// Stops gangs for the head of a shape that was refused, if that makes room for it.
     boolean makes(Shape shape) {
         QueuedJob head = shape.head();
-        boolean shrinks = cycle.policy.elastic() && !shrinkTried;
-        boolean owns = !cycle.state.owners().nodesOf(head.job().spec().queue()).isEmpty();
+        boolean shrinks = draft.policy.elastic() && !shrinkTried;
+        boolean owns = !draft.state.owners().nodesOf(head.job().spec().queue()).isEmpty();
         if (preemption.isEmpty() && !shrinks && !owns || PodJob.neverPreempts(head.job().spec())) {
             return false;
         }
         TimeGuard.Room room = guard.enter(head);
         guard.leave();
-        if (room != TimeGuard.Room.OPEN || !cycle.isCandidate(head.job())) {
+        if (room != TimeGuard.Room.OPEN || !draft.isCandidate(head.job())) {
             return false;
         }
         // The job must keep the rules even if the slowest gang uses its whole grace period.
-        long delay = cycle.rules.isPlain() ? 0 : cycle.state.running().longestGraceMillis();
-        long before = cycle.work();
-        Run whole = Run.claim(head.job(), cycle.now, delay);
-        List<Allocation> place = owns ? cycle.owned.claimWithCommonNodes(head, whole) : List.of();
+        long delay = draft.rules.isPlain() ? 0 : draft.state.running().longestGraceMillis();
+        long before = draft.budget.work();
+        Run whole = Run.claim(head.job(), draft.now, delay);
+        List<Allocation> place = owns ? owned.claimWithCommonNodes(head, whole) : List.of();
         place = place.isEmpty() && shrinks ? shrinksFor(head, whole) : place;
         // Who gives workers in this cycle is not looked at as a victim in the same one.
-        if (place.isEmpty() && preemption.isPresent() && cycle.shrink.shrunk().isEmpty()) {
+        if (place.isEmpty() && preemption.isPresent() && draft.shrink.shrunk().isEmpty()) {
             place =
                     preemption
                             .get()
                             .makeRoom(
                                     shape,
                                     whole,
-                                    cycle.sizes.smallest(head.job(), shape.key()).places())
+                                    draft.sizes.smallest(head.job(), shape.key()).places())
                             .orElse(List.of());
         }
         if (place.isEmpty()) {
             return false;
         }
-        cycle.rules.count(whole, place);
-        cycle.countClaim(cycle.work() - before);
-        cycle.settled.add(head.job().jobId());
+        draft.rules.count(whole, place);
+        draft.budget.countClaim(draft.budget.work() - before);
+        draft.settled.add(head.job().jobId());
         keptLast = place;
-        cycle.pass(shape);
+        draft.cursors.pass(shape);
         return true;
     }
 
     /// Lets elastic gangs give room, for one job a cycle, and before anybody is stopped in it.
     private List<Allocation> shrinksFor(QueuedJob head, Run whole) {
-        Run run = whole.withPlaces(cycle.sizes.smallest(head.job(), head.shape().key()).places());
-        if (!cycle.claimed.victims().isEmpty()
-                || cycle.rules.refuses(run).isPresent()
-                || cycle.idleNodes(head).isEmpty()) {
+        Run run = whole.withPlaces(draft.sizes.smallest(head.job(), head.shape().key()).places());
+        if (!draft.claimed.victims().isEmpty()
+                || draft.rules.refuses(run).isPresent()
+                || draft.idleNodes(head).isEmpty()) {
             return List.of();
         }
         shrinkTried = true;
         List<Allocation> place =
-                cycle.view.search(
+                draft.view.search(
                         run,
                         () ->
-                                cycle.shrink.makesRoomFor(
-                                        head, head.shape().demand().target(cycle.free)));
+                                draft.shrink.makesRoomFor(
+                                        head, head.shape().demand().target(draft.free)));
         if (!place.isEmpty()) {
-            cycle.claims.add(new GangPlacement(head.job().jobId(), place));
-            cycle.claimed.keep(place, head.shape().key().topology());
-            cycle.claimed.reservePower();
+            draft.claims.add(new GangPlacement(head.job().jobId(), place));
+            draft.claimed.keep(place, head.shape().key().topology());
+            draft.claimed.reservePower();
         }
         return place;
     }
@@ -105,7 +107,7 @@ final class MadeRoom {
     boolean movesDisplaced(Optional<QueuedJob> next, Optional<QueuedJob> rests) {
         Optional<PendingJob> first = preemption.flatMap(Preemption::nextDisplaced);
         if (first.isEmpty()
-                || !cycle.policy.backfill().equals("none")
+                || !draft.policy.backfill().equals("none")
                 || first.get().spec().realm() != realm) {
             return false;
         }
@@ -120,7 +122,7 @@ final class MadeRoom {
         if (other.isEmpty()) {
             return true;
         }
-        int higher = cycle.state.running().tenants().tier(job.spec()) - other.get().shape().tier();
-        return higher != 0 ? higher > 0 : cycle.queue.order().before(job, other.get().job());
+        int higher = draft.state.running().tenants().tier(job.spec()) - other.get().shape().tier();
+        return higher != 0 ? higher > 0 : draft.queue.order().before(job, other.get().job());
     }
 }

@@ -42,19 +42,14 @@ final class OwnedNodesPass {
 
     private record Taken(Shape shape, List<Allocation> place) {}
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final NodeOwners owners;
-    private final List<Eviction> evictions = new ArrayList<>(0);
     private final List<Taken> taken = new ArrayList<>(0);
     private long againAt;
 
-    OwnedNodesPass(Cycle cycle) {
-        this.cycle = cycle;
-        this.owners = cycle.state.owners();
-    }
-
-    List<Eviction> evictions() {
-        return evictions;
+    OwnedNodesPass(PlanDraft draft) {
+        this.draft = draft;
+        this.owners = draft.state.owners();
     }
 
     /// {@return when to plan again although nothing changes; 0 for never}
@@ -67,7 +62,7 @@ final class OwnedNodesPass {
             return;
         }
         for (Realm realm : Realm.values()) {
-            if (cycle.queue.waitsIn(realm)) {
+            if (draft.queue.waitsIn(realm)) {
                 serve(realm);
             }
         }
@@ -84,12 +79,12 @@ final class OwnedNodesPass {
 
     private void serve(Realm realm) {
         // Making the line ranks the users, by which the lanes are sorted.
-        Line line = cycle.state.turns(cycle.policy, realm, cycle.now).orElseGet(PlainLine::new);
+        Line line = draft.state.turns(draft.policy, realm, draft.now).orElseGet(PlainLine::new);
         List<Shape> shapes = firstShapesOfOwners(realm);
         shapes.forEach(line::add);
         Map<BitSet, Integer> triesLeft = new LinkedHashMap<>();
         for (Optional<Shape> next = line.next();
-                next.isPresent() && !cycle.isFull();
+                next.isPresent() && !draft.isFull();
                 next = line.next()) {
             Shape shape = next.get();
             BitSet own = owners.nodesOf(shape.key().queue());
@@ -105,14 +100,14 @@ final class OwnedNodesPass {
                 }
             }
         }
-        cycle.count(line.steps());
+        draft.budget.count(line.steps());
         // The walks begin at the first job again, and pass those that are settled.
         shapes.forEach(shape -> shape.placed().reset());
     }
 
     private List<Shape> firstShapesOfOwners(Realm realm) {
         List<Shape> found = new ArrayList<>();
-        for (Lane lane : cycle.queue.lanes().of(realm, cycle.queue.shapes())) {
+        for (Lane lane : draft.queue.lanes().of(realm, draft.queue.shapes())) {
             int most = owners.nodesOf(lane.queue()).isEmpty() ? 0 : MAX_SHAPES;
             for (int at = 0; at < lane.end() && most-- > 0; at = lane.next(at)) {
                 found.add(lane.at(at));
@@ -124,7 +119,7 @@ final class OwnedNodesPass {
     /// {@return whether the shape's head is settled} Its next job then stands in line.
     private boolean takesTurn(Shape shape, Line line) {
         QueuedJob job = shape.head();
-        if (!cycle.settled.contains(job.job().jobId())) {
+        if (!draft.settled.contains(job.job().jobId())) {
             List<Allocation> place = settle(job);
             if (place.isEmpty()) {
                 return false;
@@ -146,7 +141,7 @@ final class OwnedNodesPass {
     /// @return whether the shape has a new head that this may not apply to
     private boolean skipsToOtherJob(Shape shape) {
         QueuedJob head = shape.head();
-        if (cycle.queue.isSetAside(head.job())) {
+        if (draft.queue.isSetAside(head.job())) {
             shape.placed().skip();
             return !shape.placed().atEnd();
         }
@@ -157,33 +152,33 @@ final class OwnedNodesPass {
     }
 
     private boolean mayBeTooLong(QueuedJob job) {
-        Run run = cycle.sizes.smallest(job.job(), job.shape().key());
-        return cycle.rules
+        Run run = draft.sizes.smallest(job.job(), job.shape().key());
+        return draft.rules
                 .refusesOnOwnNodes(run)
-                .map(reason -> cycle.rules.retryAt(reason) != 0)
-                .orElseGet(() -> !cycle.rules.exclusions(run).isEmpty());
+                .map(reason -> draft.rules.retryAt(reason) != 0)
+                .orElseGet(() -> !draft.rules.exclusions(run).isEmpty());
     }
 
     /// Later jobs are then left to their turns, where [Protection] holds.
     private boolean mayNotBePassed(QueuedJob job) {
-        long afterMillis = cycle.policy.reserveAfterMillis();
-        return (cycle.policy.strict()
-                        || afterMillis > 0 && cycle.now - job.job().queuedAt() >= afterMillis)
+        long afterMillis = draft.policy.reserveAfterMillis();
+        return (draft.policy.strict()
+                        || afterMillis > 0 && draft.now - job.job().queuedAt() >= afterMillis)
                 && isAdmitted(job)
                 && fitsOwnNodesWhenIdle(job);
     }
 
     private boolean fitsOwnNodesWhenIdle(QueuedJob job) {
-        Run run = Run.start(job.job(), cycle.now);
-        Shape.Key gang = cycle.sizes.leastOf(job.shape().key().at(job.job(), cycle.now));
-        return !IdleFit.nodes(cycle.free.idle(), cycle.rules, job.shape(), gang, ownOnly(run))
+        Run run = Run.start(job.job(), draft.now);
+        Shape.Key gang = draft.sizes.leastOf(job.shape().key().at(job.job(), draft.now));
+        return !IdleFit.nodes(draft.free.idle(), draft.rules, job.shape(), gang, ownOnly(run))
                 .isEmpty();
     }
 
     private boolean isAdmitted(QueuedJob job) {
-        return cycle.isCandidate(job.job())
-                && cycle.rules
-                        .refusesOnOwnNodes(cycle.sizes.smallest(job.job(), job.shape().key()))
+        return draft.isCandidate(job.job())
+                && draft.rules
+                        .refusesOnOwnNodes(draft.sizes.smallest(job.job(), job.shape().key()))
                         .isEmpty();
     }
 
@@ -192,37 +187,37 @@ final class OwnedNodesPass {
         if (!isAdmitted(job)) {
             return List.of();
         }
-        long before = cycle.work();
-        Run run = Run.start(job.job(), cycle.now);
-        List<Allocation> workers = cycle.view.search(ownOnly(run), () -> place(job));
+        long before = draft.budget.work();
+        Run run = Run.start(job.job(), draft.now);
+        List<Allocation> workers = draft.view.search(ownOnly(run), () -> place(job));
         if (!workers.isEmpty()) {
-            cycle.start(job.job(), workers);
-            cycle.countStart(Cycle.TURN_WORK + cycle.work() - before);
+            draft.start(job.job(), workers);
+            draft.budget.countStart(CycleBudget.TURN_WORK + draft.budget.work() - before);
         } else if (awaitsTurn(job, run)
                 || PodJob.neverPreempts(run.spec())
-                || cycle.spent() > Cycle.BUDGET / 2) {
+                || draft.budget.spent() > CycleBudget.STEPS / 2) {
             return List.of();
         } else {
-            Run claim = Run.claim(job.job(), cycle.now, cycle.state.running().longestGraceMillis());
+            Run claim = Run.claim(job.job(), draft.now, draft.state.running().longestGraceMillis());
             workers = claim(job, ownOnly(claim));
             if (workers.isEmpty()) {
                 return List.of();
             }
-            cycle.rules.count(claim, workers);
-            cycle.countClaim(cycle.work() - before);
+            draft.rules.count(claim, workers);
+            draft.budget.countClaim(draft.budget.work() - before);
         }
-        cycle.settled.add(job.job().jobId());
+        draft.settled.add(job.job().jobId());
         return workers;
     }
 
     private boolean awaitsTurn(QueuedJob job, Run run) {
         long untilAt = job.job().waitsSince() + TURN_MILLIS;
-        if (cycle.now >= untilAt || cycle.sizes.refuses(job).isPresent()) {
+        if (draft.now >= untilAt || draft.sizes.refuses(job).isPresent()) {
             return false;
         }
-        int mark = cycle.free.mark();
-        boolean fits = !cycle.view.search(run, () -> place(job)).isEmpty();
-        cycle.free.rollback(mark);
+        int mark = draft.free.mark();
+        boolean fits = !draft.view.search(run, () -> place(job)).isEmpty();
+        draft.free.rollback(mark);
         againAt = fits && (againAt == 0 || untilAt < againAt) ? untilAt : againAt;
         return fits;
     }
@@ -231,8 +226,8 @@ final class OwnedNodesPass {
     ///
     /// @return the claimed place, or none
     List<Allocation> claimWithCommonNodes(QueuedJob job, Run claim) {
-        return cycle.sizes.refuses(job).isEmpty() && cycle.shrink.shrunk().isEmpty()
-                ? claim(job, cycle.rules.exclusions(claim))
+        return draft.sizes.refuses(job).isEmpty() && draft.shrink.shrunk().isEmpty()
+                ? claim(job, draft.rules.exclusions(claim))
                 : List.of();
     }
 
@@ -240,37 +235,38 @@ final class OwnedNodesPass {
         String queue = job.job().spec().queue();
         List<RunningGang> guests = guests(queue);
         if (guests.isEmpty()
-                && cycle.claimed.victims().isEmpty()
-                && cycle.state.running().stopping().isEmpty()) {
+                && draft.claimed.victims().isEmpty()
+                && draft.state.running().stopping().isEmpty()) {
             return List.of();
         }
-        var search = new GuestSearch(cycle.free, () -> place(job));
+        var search = new GuestSearch(draft.free, () -> place(job));
         Optional<GuestSearch.Found> found =
-                cycle.claimed.later(() -> cycle.view.search(excluded, () -> search.among(guests)));
-        cycle.count(search.steps() + cycle.claimed.steps());
+                draft.claimed.later(() -> draft.view.search(excluded, () -> search.among(guests)));
+        draft.budget.count(search.steps() + draft.claimed.steps());
         if (found.isEmpty()) {
             return List.of();
         }
         long jobId = job.job().jobId();
         for (RunningGang guest : found.get().victims()) {
-            evictions.add(new Eviction(guest.jobId(), guest.epoch(), Eviction.Why.OWNER, jobId));
-            cycle.preemption.ifPresent(by -> by.stoppedForOwner(guest));
-            cycle.claimed.stops(guest);
+            draft.evictions.add(
+                    new Eviction(guest.jobId(), guest.epoch(), Eviction.Why.OWNER, jobId));
+            draft.preemption.ifPresent(by -> by.stoppedForOwner(guest));
+            draft.claimed.stops(guest);
         }
         List<Allocation> place = found.get().place();
-        cycle.claims.add(new GangPlacement(jobId, place));
-        cycle.claimed.keep(place, job.job().spec().topology());
-        cycle.claimed.reservePower();
+        draft.claims.add(new GangPlacement(jobId, place));
+        draft.claimed.keep(place, job.job().spec().topology());
+        draft.claimed.reservePower();
         return place;
     }
 
     /// Jobs that cannot be preempted were there before the node had an owner, and run to their end.
     private List<RunningGang> guests(String queue) {
-        RunningJobs running = cycle.state.running();
+        RunningJobs running = draft.state.running();
         Set<RunningGang> found = new TreeSet<>(GangOrder.FIRST_TO_GIVE);
         owners.nodesOf(queue).stream()
                 .forEach(node -> {
-                    cycle.count(1);
+                    draft.budget.count(1);
                     for (RunningJobs.Holding holding : running.on(node)) {
                         RunningGang gang = holding.gang();
                         JobSpec spec = gang.job().spec();
@@ -283,19 +279,19 @@ final class OwnedNodesPass {
                         }
                     }
                 });
-        cycle.claimed.victims().forEach(found::remove);
+        draft.claimed.victims().forEach(found::remove);
         return List.copyOf(found);
     }
 
     private Exclusions ownOnly(Run run) {
-        return cycle.rules.exclusionsAnd(
-                run, cycle.preferred.allBut(owners.nodesOf(run.spec().queue())));
+        return draft.rules.exclusionsAnd(
+                run, draft.preferred.allBut(owners.nodesOf(run.spec().queue())));
     }
 
     private List<Allocation> place(QueuedJob job) {
-        Shape.Key gang = job.shape().key().at(job.job(), cycle.now);
-        return cycle.sizes
-                .place(job, gang, cycle.free.target(gang.realm(), gang.worker().gpus()))
+        Shape.Key gang = job.shape().key().at(job.job(), draft.now);
+        return draft.sizes
+                .place(job, gang, draft.free.target(gang.realm(), gang.worker().gpus()))
                 .workers();
     }
 }

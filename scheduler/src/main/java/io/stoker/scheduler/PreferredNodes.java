@@ -1,9 +1,13 @@
 package io.stoker.scheduler;
 
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -12,12 +16,16 @@ import java.util.function.Supplier;
 /// Repeats a job's search for a place on wider and wider sets of nodes. One instance serves one
 /// cycle.
 final class PreferredNodes {
-    private final Cycle cycle;
+    private final FreeIndex free;
+    private final Rules rules;
+    private final RuleView view;
     private final NodeOwners owners;
 
-    PreferredNodes(Cycle cycle) {
-        this.cycle = cycle;
-        this.owners = cycle.state.owners();
+    PreferredNodes(SchedulerState state, Rules rules, RuleView view) {
+        this.free = state.free();
+        this.rules = rules;
+        this.view = view;
+        this.owners = state.owners();
     }
 
     /// Tries a job's own nodes first, then the common ones, and other queues' nodes last. Among
@@ -27,14 +35,13 @@ final class PreferredNodes {
             Run run, List<Integer> inputs, Exclusions excluded, Supplier<Placer.Outcome> search) {
         if (!owners.isEmpty() || !inputs.isEmpty()) {
             for (BitSet hidden : narrowerSearches(run.spec().queue(), inputs)) {
-                Placer.Outcome outcome =
-                        cycle.view.search(cycle.rules.exclusionsAnd(run, hidden), search);
+                Placer.Outcome outcome = view.search(rules.exclusionsAnd(run, hidden), search);
                 if (!outcome.workers().isEmpty()) {
                     return outcome;
                 }
             }
         }
-        return cycle.view.search(excluded, search);
+        return view.search(excluded, search);
     }
 
     /// {@return for each search in order, the nodes that it leaves out}
@@ -71,7 +78,7 @@ final class PreferredNodes {
 
     BitSet allBut(BitSet nodes) {
         var others = new BitSet();
-        others.set(0, cycle.free.nodeLimit());
+        others.set(0, free.nodeLimit());
         others.andNot(nodes);
         return others;
     }

@@ -33,7 +33,7 @@ final class Protection {
         ALL_NODES
     }
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final Realm realm;
     private final Map<Demand, Effect> effects = new LinkedHashMap<>();
     private final Set<Demand> applied = new LinkedHashSet<>();
@@ -44,8 +44,8 @@ final class Protection {
     private Optional<QueuedJob> head = Optional.empty();
     private boolean decided;
 
-    Protection(Cycle cycle, Realm realm) {
-        this.cycle = cycle;
+    Protection(PlanDraft draft, Realm realm) {
+        this.draft = draft;
         this.realm = realm;
     }
 
@@ -60,14 +60,14 @@ final class Protection {
 
     /// A job that the rules let start has found no room. Jobs come in the order of the queue.
     void refused(QueuedJob job) {
-        PolicySpec policy = cycle.policy;
+        PolicySpec policy = draft.policy;
         boolean protects = policy.strict() || policy.reserveAfterMillis() > 0;
         if (decided || protects && !qualifies(job)) {
             return;
         }
         decided = true;
         if (policy.strict()
-                || protects && cycle.now - job.job().queuedAt() >= policy.reserveAfterMillis()) {
+                || protects && draft.now - job.job().queuedAt() >= policy.reserveAfterMillis()) {
             protect(job);
         }
     }
@@ -75,17 +75,17 @@ final class Protection {
     /// Strict order also waits for nodes to return, but not for a reservation or maintenance to
     /// end.
     private boolean qualifies(QueuedJob job) {
-        return cycle.policy.strict()
-                        && cycle.rules.exclusions(Run.start(job.job(), cycle.now)).isEmpty()
-                || !cycle.idleNodes(job).isEmpty();
+        return draft.policy.strict()
+                        && draft.rules.exclusions(Run.start(job.job(), draft.now)).isEmpty()
+                || !draft.idleNodes(job).isEmpty();
     }
 
     private void protect(QueuedJob job) {
         head = Optional.of(job);
-        BitSet usable = cycle.policy.strict() ? keptNodes : cycle.idleNodes(job);
+        BitSet usable = draft.policy.strict() ? keptNodes : draft.idleNodes(job);
         keptNodes = (BitSet) usable.clone();
-        cycle.rules
-                .exclusions(Run.start(job.job(), cycle.now))
+        draft.rules
+                .exclusions(Run.start(job.job(), draft.now))
                 .gpus()
                 .forEach((node, mask) -> {
                     if (usable.get(node)) {
@@ -93,39 +93,39 @@ final class Protection {
                         keptGpus.put(node, ~mask);
                     }
                 });
-        boolean all = keptNodes.cardinality() == cycle.free.openNodes(realm);
-        if (cycle.free.power().active()) {
+        boolean all = keptNodes.cardinality() == draft.free.openNodes(realm);
+        if (draft.free.power().active()) {
             poweredNodes = usable;
-            sharingPower = cycle.free.power().sharing(usable);
+            sharingPower = draft.free.power().sharing(usable);
         }
-        Target target = job.shape().demand().target(cycle.free);
+        Target target = job.shape().demand().target(draft.free);
         Set<Demand.Key> behind = new LinkedHashSet<>();
-        for (Demand demand : cycle.queue.demands(realm)) {
+        for (Demand demand : draft.queue.demands(realm)) {
             boolean stopped =
-                    cycle.policy.strict() || all && demand.target(cycle.free).meets(target);
+                    draft.policy.strict() || all && demand.target(draft.free).meets(target);
             Effect effect = stopped ? Effect.ALL_NODES : effectOn(demand, usable);
             if (effect != Effect.NONE) {
                 effects.put(demand, effect);
                 behind.add(demand.key());
             }
         }
-        cycle.blocked.add(new Reasons.Blocked(realm, job.job().jobId(), job.shape().key(), behind));
+        draft.blocked.add(new Reasons.Blocked(realm, job.job().jobId(), job.shape().key(), behind));
     }
 
     private Effect effectOn(Demand demand, BitSet usable) {
         GpuRequest gpus = demand.key().gpus();
-        BitSet own = cycle.free.idle().nodesFor(realm, new WorkerRequest(gpus, 0, 0));
+        BitSet own = draft.free.idle().nodesFor(realm, new WorkerRequest(gpus, 0, 0));
         if (!own.intersects(usable)) {
             return own.intersects(sharingPower) ? Effect.SOME_NODES : Effect.NONE;
         }
         own.andNot(keptNodes);
-        Target target = demand.target(cycle.free);
+        Target target = demand.target(draft.free);
         boolean full =
                 target.wholeGpus()
                         && !takesHeld()
                         && own.stream()
                                 .allMatch(node ->
-                                        Long.bitCount(cycle.free.table().usable(node))
+                                        Long.bitCount(draft.free.table().usable(node))
                                                 < gpus.count());
         return own.isEmpty() || full ? Effect.ALL_NODES : Effect.SOME_NODES;
     }
@@ -152,13 +152,13 @@ final class Protection {
         if (effects.get(demand) == Effect.ALL_NODES) {
             return true;
         }
-        Target target = demand.target(cycle.free);
+        Target target = demand.target(draft.free);
 
         if (applied.isEmpty() && !sharingPower.isEmpty()) {
-            cycle.free.power().keep(poweredNodes, milliwatts(head.orElseThrow()));
+            draft.free.power().keep(poweredNodes, milliwatts(head.orElseThrow()));
         }
         if (applied.add(demand)) {
-            BitSet hidden = cycle.view.kept().nodesOf("");
+            BitSet hidden = draft.view.kept().nodesOf("");
             if (takesHeld() || !target.wholeGpus()) {
                 hidden.or(keptNodes);
             } else {
@@ -169,14 +169,14 @@ final class Protection {
             var kept = new Exclusions();
             kept.nodes(hidden, reason);
             keptGpus.forEach((node, mask) -> kept.gpus(node, mask, reason));
-            cycle.view.keep(kept);
+            draft.view.keep(kept);
         }
         return !takesHeld() && target.fitting() == 0;
     }
 
     /// {@return the most that the smallest start of a job adds on the nodes that it could use}
     private long milliwatts(QueuedJob job) {
-        Shape.Key gang = cycle.sizes.leastOf(job.shape().key());
+        Shape.Key gang = draft.sizes.leastOf(job.shape().key());
         return gang.roles().isEmpty()
                 ? gang.workers() * milliwatts(gang.worker())
                 : gang.roles().stream()
@@ -185,7 +185,7 @@ final class Protection {
     }
 
     private long milliwatts(WorkerRequest worker) {
-        FreeIndex idle = cycle.free.idle().free();
+        FreeIndex idle = draft.free.idle().free();
         return worker.gpus().count()
                 * poweredNodes.stream()
                         .mapToLong(node ->
@@ -197,15 +197,15 @@ final class Protection {
 
     /// {@return whether a job may get room that others hold}
     private boolean takesHeld() {
-        return cycle.preemption.isPresent() || cycle.policy.elastic();
+        return draft.preemption.isPresent() || draft.policy.elastic();
     }
 
     /// Gives the kept nodes and power back, after the last job had its turn.
     void end() {
         if (!applied.isEmpty()) {
-            cycle.view.keep(Exclusions.NONE);
+            draft.view.keep(Exclusions.NONE);
             if (!sharingPower.isEmpty()) {
-                cycle.free.power().keep(poweredNodes, 0);
+                draft.free.power().keep(poweredNodes, 0);
             }
         }
     }

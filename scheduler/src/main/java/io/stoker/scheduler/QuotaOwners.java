@@ -17,20 +17,20 @@ final class QuotaOwners {
     /// A borrower that yields within this time may use GPUs that an owner waits for.
     private static final long QUICK_YIELD_MILLIS = 600_000;
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final List<Lane> lanes;
     private final List<Owner> owners = new ArrayList<>();
     private int nextLane;
 
     private record Owner(QueuedJob job, BitSet nodes) {}
 
-    QuotaOwners(Cycle cycle, Realm realm) {
-        this.cycle = cycle;
+    QuotaOwners(PlanDraft draft, Realm realm) {
+        this.draft = draft;
         boolean reclaims =
-                cycle.preemption.isPresent()
-                        && cycle.rules.quota().isPresent()
-                        && !cycle.policy.strict();
-        this.lanes = reclaims ? cycle.queue.lanes().of(realm, cycle.queue.shapes()) : List.of();
+                draft.preemption.isPresent()
+                        && draft.rules.quota().isPresent()
+                        && !draft.policy.strict();
+        this.lanes = reclaims ? draft.queue.lanes().of(realm, draft.queue.shapes()) : List.of();
     }
 
     /// {@return an owner that this job must not start before} Otherwise borrowers with a minimum
@@ -56,7 +56,7 @@ final class QuotaOwners {
             if (owner.job().job().spec().queue().equals(queue)) {
                 continue;
             }
-            wanted = wanted == null ? cycle.idleNodes(job) : wanted;
+            wanted = wanted == null ? draft.idleNodes(job) : wanted;
             if (owner.nodes().intersects(wanted) && waits(owner.job())) {
                 return Optional.of(owner.job());
             }
@@ -69,7 +69,7 @@ final class QuotaOwners {
         while (nextLane < lanes.size()) {
             QueuedJob first = lanes.get(nextLane++).first();
             if (waits(first)) {
-                owners.add(new Owner(first, cycle.idleNodes(first)));
+                owners.add(new Owner(first, draft.idleNodes(first)));
                 return true;
             }
         }
@@ -78,10 +78,10 @@ final class QuotaOwners {
 
     /// {@return whether the job is an owner that the rules let start}
     boolean waits(QueuedJob job) {
-        return isOwner(job) && cycle.isCandidate(job.job()) && cycle.sizes.refuses(job).isEmpty();
+        return isOwner(job) && draft.isCandidate(job.job()) && draft.sizes.refuses(job).isEmpty();
     }
 
     private boolean isOwner(QueuedJob job) {
-        return cycle.preemption.orElseThrow().mayReclaim(job.job());
+        return draft.preemption.orElseThrow().mayReclaim(job.job());
     }
 }

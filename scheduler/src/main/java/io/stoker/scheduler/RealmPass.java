@@ -3,6 +3,7 @@ package io.stoker.scheduler;
 import io.stoker.model.capacity.Realm;
 import io.stoker.scheduler.backfill.GuardRoom;
 import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.elastic.ElasticGrowth;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.Demand;
@@ -23,63 +24,71 @@ import java.util.Set;
 /// becomes of one job.
 final class RealmPass {
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final Realm realm;
     private final JobTrial trial;
     private final TimeGuard guard;
     private final Optional<Line> turns;
 
-    RealmPass(Cycle cycle, Realm realm) {
-        this.cycle = cycle;
+    RealmPass(PlanDraft draft, Realm realm, OwnedNodesPass owned) {
+        this.draft = draft;
         this.realm = realm;
-        this.turns = cycle.state.turns(cycle.policy, realm, cycle.now);
-        turns.ifPresent(line -> cycle.owned.countIn(line, realm));
+        this.turns = draft.state.turns(draft.policy, realm, draft.now);
+        turns.ifPresent(line -> owned.countIn(line, realm));
         GuardRoom room =
                 new GuardRoom(
                         realm,
-                        cycle.queue,
-                        cycle.free,
-                        cycle.state.running(),
-                        cycle.placer,
-                        cycle.view,
-                        cycle.state.rulesVersion(),
-                        cycle.now);
-        this.guard = TimeGuard.of(cycle.policy, room, cycle.preemption.isPresent());
-        this.trial = new JobTrial(cycle, realm, guard);
+                        draft.queue,
+                        draft.free,
+                        draft.state.running(),
+                        draft.placer,
+                        draft.view,
+                        draft.state.rulesVersion(),
+                        draft.now);
+        this.guard = TimeGuard.of(draft.policy, room, draft.preemption.isPresent());
+        this.trial = new JobTrial(draft, realm, guard, owned);
     }
 
     void run() {
         // A gang may grow or shrink although no job could start.
-        if (!cycle.mayGrow(realm) && guard.quiet()) {
-            guard.before().ifPresent(cycle.blocked::add);
+        if (!draft.mayGrow(realm) && guard.quiet()) {
+            guard.before().ifPresent(draft.blocked::add);
             return;
         }
-        boolean backfills = cycle.policy.backfill().equals("easy") && !cycle.policy.elastic();
+        boolean backfills = draft.policy.backfill().equals("easy") && !draft.policy.elastic();
         if (turns.isPresent() || guard.hearsAll() || backfills) {
-            new TurnWalk(cycle, realm, guard, trial, turns).run();
+            new TurnWalk(draft, realm, guard, trial, turns).run();
         } else {
-            cycle.queue.lanes().finish(realm, 0);
-            new DemandWalk(cycle, realm, guard, trial).run();
+            draft.queue.lanes().finish(realm, 0);
+            new DemandWalk(draft, realm, guard, trial).run();
         }
         trial.end();
-        cycle.preemption.ifPresent(Preemption::forgetDisplaced);
-        if (cycle.defragmentation.isPresent() && cycle.mayMove()) {
-            cycle.defragmentation
+        draft.preemption.ifPresent(Preemption::forgetDisplaced);
+        if (draft.defragmentation.isPresent() && draft.mayMove()) {
+            draft.defragmentation
                     .get()
                     .run(realm, guard.head().or(trial::unpassed), trial::mayStart);
         }
         // Jobs that had no turn come before growth.
-        if (cycle.mayGrow(realm) && !cycle.endsEarly() && !cycle.isPaused()) {
-            boolean all = cycle.policy.elastic();
-            Set<RunningGang> changed = new LinkedHashSet<>(cycle.shrink.shrunk());
-            changed.addAll(cycle.claimed.victims());
-            cycle.grown.addAll(cycle.growth.grow(realm, all, this::waiting, changed));
+        if (draft.mayGrow(realm) && !draft.budget.isCutShort()) {
+            boolean all = draft.policy.elastic();
+            Set<RunningGang> changed = new LinkedHashSet<>(draft.shrink.shrunk());
+            changed.addAll(draft.claimed.victims());
+            var growth =
+                    new ElasticGrowth(
+                            draft.free,
+                            draft.state.running().elastic(),
+                            draft.placer,
+                            draft.view,
+                            draft.queue,
+                            draft.now);
+            draft.grown.addAll(growth.grow(realm, all, this::waiting, changed));
         }
         Optional<Reasons.Blocked> behindHead = behindHead();
-        behindHead.ifPresent(cycle.blocked::add);
+        behindHead.ifPresent(draft.blocked::add);
         // A victim's minimum run time ends without any change that would end the quiet cycles.
-        boolean awaitsVictim = cycle.preemption.filter(by -> by.againAt() != 0).isPresent();
-        guard.end(behindHead, !cycle.goesOn() && !awaitsVictim);
+        boolean awaitsVictim = draft.preemption.filter(by -> by.againAt() != 0).isPresent();
+        guard.end(behindHead, !draft.budget.goesOn() && !awaitsVictim);
     }
 
     private Optional<Reasons.Blocked> behindHead() {
@@ -95,14 +104,14 @@ final class RealmPass {
     /// {@return the nodes that jobs could use which wait only for room}
     private BitSet waiting() {
         List<QueuedJob> jobs = new ArrayList<>(trial.leftOut());
-        for (Demand demand : cycle.queue.demands(realm)) {
+        for (Demand demand : draft.queue.demands(realm)) {
             demand.refused().forEach(shape -> jobs.add(shape.head()));
             demand.ready().items().forEach(shape -> jobs.add(shape.head()));
         }
         var nodes = new BitSet();
-        for (int i = 0; i < jobs.size() && nodes.cardinality() < cycle.free.openNodes(realm); i++) {
+        for (int i = 0; i < jobs.size() && nodes.cardinality() < draft.free.openNodes(realm); i++) {
             if (trial.mayStart(jobs.get(i))) {
-                nodes.or(cycle.idleNodes(jobs.get(i)));
+                nodes.or(draft.idleNodes(jobs.get(i)));
             }
         }
         return nodes;

@@ -13,12 +13,12 @@ final class RuleRefusals {
     /// Positions of a lane without a refused shape, after so many planned runs of its queue.
     private record Admitted(int counted, int from, int until) {}
 
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final Map<Lane, Admitted> admitted = new LinkedHashMap<>();
     private long asked;
 
-    RuleRefusals(Cycle cycle) {
-        this.cycle = cycle;
+    RuleRefusals(PlanDraft draft) {
+        this.draft = draft;
     }
 
     /// {@return how many shapes were read}
@@ -29,14 +29,14 @@ final class RuleRefusals {
     /// {@return the first position of a ready shape that is refused or waits for a preferred
     /// domain; `until` for none}
     int first(Lane lane, int from, int until) {
-        int counted = cycle.rules.countedIn(lane.queue());
+        int counted = draft.rules.countedIn(lane.queue());
         Admitted known = admitted.get(lane);
         int at = from;
         if (known != null
                 && known.counted() == counted
                 && known.from() <= from
                 && lane.isUniform()
-                && cycle.rules.admitsSimilarButForQuotaAndUsers(lane.sample())) {
+                && draft.rules.admitsSimilarButForQuotaAndUsers(lane.sample())) {
             at = Math.max(from, known.until());
         }
         while (at < until && !needsTurn(lane.at(at))) {
@@ -48,9 +48,9 @@ final class RuleRefusals {
 
     private boolean needsTurn(Shape shape) {
         asked++;
-        cycle.count(1);
+        draft.budget.count(1);
         return shape.rest() == Shape.Rest.READY
                 && (shape.key().topology().preferredForMillis() > 0
-                        || cycle.sizes.refuses(shape.last()).isPresent());
+                        || draft.sizes.refuses(shape.last()).isPresent());
     }
 }

@@ -22,14 +22,14 @@ import java.util.Set;
 /// cycle take their turn too, as the ones that may make others wait. [LaneFeed] leaves out the
 /// turns that would decide nothing.
 ///
-/// A walk that exceeds [Cycle#BUDGET] ends there. The next one finds the job that must not be
+/// A walk that exceeds [CycleBudget#STEPS] ends there. The next one finds the job that must not be
 /// passed, and then goes on where this one ended. If the cluster changed between the two, it first
 /// spends half a budget on the front of the queue, which gets what came free.
 ///
 /// A request that waits ([CyclePause]) ends each of these parts early, but not before the round has
 /// advanced.
 final class TurnWalk {
-    private final Cycle cycle;
+    private final PlanDraft draft;
     private final Realm realm;
     private final PendingQueue queue;
     private final TimeGuard guard;
@@ -53,6 +53,7 @@ final class TurnWalk {
     private boolean resumed;
     private boolean reachedAny;
     private boolean requestWaits;
+    private boolean paused;
     private long resumedAt;
     private long limit;
     private long countedLineSteps;
@@ -60,17 +61,17 @@ final class TurnWalk {
     /// Whether a job had its first turn of the round since the walk resumed.
     private boolean advanced;
 
-    TurnWalk(Cycle cycle, Realm realm, TimeGuard guard, JobTrial trial, Optional<Line> turns) {
-        this.cycle = cycle;
+    TurnWalk(PlanDraft draft, Realm realm, TimeGuard guard, JobTrial trial, Optional<Line> turns) {
+        this.draft = draft;
         this.realm = realm;
-        this.queue = cycle.queue;
+        this.queue = draft.queue;
         this.guard = guard;
         this.trial = trial;
         this.line = turns.orElseGet(PlainLine::new);
         this.oneOrder = turns.isEmpty() && !guard.hearsAll();
         this.feed =
                 line instanceof OrderedLine ordered
-                        ? Optional.of(new LaneFeed(cycle, guard, trial, ordered))
+                        ? Optional.of(new LaneFeed(draft, guard, trial, ordered))
                         : Optional.empty();
     }
 
@@ -79,13 +80,13 @@ final class TurnWalk {
         start();
         boolean suspended = false;
         boolean complete = false;
-        while (!cycle.isFull()) {
+        while (!draft.isFull()) {
             feed.ifPresent(LaneFeed::beforeTurn);
             Optional<Shape> next = line.next();
             countLineSteps();
             complete = next.isEmpty();
             suspended = next.isPresent() && !trial.allWait() && isOverdue() && mustStop();
-            if (cycle.endsEarly()) {
+            if (draft.budget.endsEarly()) {
                 break;
             }
             if (next.isEmpty() || trial.allWait() || suspended) {
@@ -107,72 +108,83 @@ final class TurnWalk {
         }
 
         // A cycle that ends early leaves an unfinished round as it is.
-        if (cycle.endsEarly() || (suspended && queue.lanes().isRepeating(realm, version()))) {
+        if (draft.budget.endsEarly()
+                || (suspended && queue.lanes().isRepeating(realm, version()))) {
             return;
         }
         if (suspended) {
-            queue.lanes().suspend(realm, version(), cycle.placements.size());
+            queue.lanes().suspend(realm, version(), draft.placements.size());
+            draft.budget.end(paused ? CycleBudget.Ending.PAUSED : CycleBudget.Ending.OUT_OF_STEPS);
+            return;
         }
         // A resumed walk passes over the jobs that its own starts have postponed.
-        boolean postponed = resumed && line instanceof SharedLine && !cycle.placements.isEmpty();
-        if (suspended || queue.lanes().finish(realm, version()) || postponed) {
+        boolean postponed = resumed && line instanceof SharedLine && !draft.placements.isEmpty();
+        if (queue.lanes().finish(realm, version()) || postponed) {
 
-            cycle.goOn();
+            draft.budget.end(CycleBudget.Ending.OUT_OF_STEPS);
         }
     }
 
     private void countLineSteps() {
-        cycle.count(line.steps() - countedLineSteps);
+        draft.budget.count(line.steps() - countedLineSteps);
         countedLineSteps = line.steps();
     }
 
     private long version() {
-        return cycle.free.version(realm) + queue.changes();
+        return draft.free.version(realm) + queue.changes();
     }
 
     private void start() {
-        long before = cycle.spent();
+        long before = draft.budget.spent();
         List<Lane> lanes = queue.lanes().of(realm, queue.shapes());
         toResume = queue.lanes().isUnfinished(realm);
 
         for (Lane lane : lanes) {
-            boolean paused = queue.paused(lane.queue());
+            boolean queuePaused = queue.paused(lane.queue());
             List<Shape> ready = lane.demand().ready().items();
-            if (paused && ready.size() < lane.size()) {
-                cycle.count(ready.size() / Cycle.READS_PER_STEP);
+            if (queuePaused && ready.size() < lane.size()) {
+                draft.budget.count(ready.size() / CycleBudget.READS_PER_STEP);
                 ready.stream()
                         .filter(shape -> shape.lane() == lane)
                         .toList()
                         .forEach(shape -> enter(shape, true));
-            } else if (paused || feed.isEmpty()) {
-                cycle.count(lane.size() / Cycle.READS_PER_STEP);
+            } else if (queuePaused || feed.isEmpty()) {
+                draft.budget.count(lane.size() / CycleBudget.READS_PER_STEP);
                 for (int at = 0; at < lane.end(); at = lane.next(at)) {
-                    enter(lane.at(at), paused);
+                    enter(lane.at(at), queuePaused);
                 }
             }
         }
         feed.ifPresent(lazily -> lazily.start(realm, lanes));
         countLineSteps();
-        long front = queue.lanes().isDisturbed(realm, version()) ? Cycle.BUDGET / 2 : 0;
+        long front = queue.lanes().isDisturbed(realm, version()) ? CycleBudget.STEPS / 2 : 0;
         // However much it took to form the line, some jobs get a turn.
-        limit = toResume ? before + front : Math.max(before + Cycle.BUDGET, cycle.spent());
+        limit =
+                toResume
+                        ? before + front
+                        : Math.max(before + CycleBudget.STEPS, draft.budget.spent());
     }
 
-    private void enter(Shape shape, boolean paused) {
-        if (paused && shape.rest() == Shape.Rest.READY) {
+    private void enter(Shape shape, boolean queuePaused) {
+        if (queuePaused && shape.rest() == Shape.Rest.READY) {
             JobTrial.pause(shape.demand(), shape);
-        } else if (!paused && LaneFeed.takesTurns(shape)) {
+        } else if (!queuePaused && LaneFeed.takesTurns(shape)) {
             line.add(shape);
         }
     }
 
     private boolean isOverdue() {
         if (toResume) {
-            requestWaits = requestWaits || cycle.requestWaits(0);
-            return requestWaits || cycle.spent() > limit;
+            requestWaits = requestWaits || draft.budget.requestWaits(0);
+            return requestWaits || draft.budget.spent() > limit;
         }
-        return cycle.spent() > limit
-                || (resumed ? advanced : reachedAny) && cycle.pauses(resumedAt);
+        if (draft.budget.spent() > limit) {
+            return true;
+        }
+        paused =
+                (resumed ? advanced : reachedAny)
+                        && (draft.budget.isCutShort() || draft.budget.requestWaits(resumedAt));
+        return paused;
     }
 
     /// The budget is spent, or a request waits. Nobody is jumped over before it is known who must
@@ -187,11 +199,11 @@ final class TurnWalk {
                 && (guard.hearsAll() || !guard.asksForMore())) {
             toResume = false;
             resumed = true;
-            limit = cycle.spent() + Cycle.BUDGET / 2;
+            limit = draft.budget.spent() + CycleBudget.STEPS / 2;
             guard.resume();
             feed.ifPresent(LaneFeed::resume);
         } else if (requestWaits) {
-            cycle.interruptIfDue();
+            draft.budget.interruptIfDue();
         }
         return false;
     }
@@ -200,15 +212,15 @@ final class TurnWalk {
         Lane lane = shape.lane();
         if (resumed && lane.hadTurn(shape.head())) {
             boolean tried = mayBeTried(shape) || guard.hearsAll() && guard.asksForMore();
-            cycle.move(shape, cursor -> cursor.skipWhile(lane::hadTurn));
+            draft.cursors.move(shape, cursor -> cursor.skipWhile(lane::hadTurn));
             trial.passOver(shape.demand());
             againOrLeave(shape, tried);
         } else {
             lane.reach(shape.head());
             reachedAny = true;
-            resumedAt = resumed && !advanced ? cycle.work() : resumedAt;
+            resumedAt = resumed && !advanced ? draft.budget.work() : resumedAt;
             advanced = resumed;
-            cycle.count(Cycle.TURN_WORK);
+            draft.budget.count(CycleBudget.TURN_WORK);
             boolean exhausted = shape.demand().exhausted().isPresent();
             boolean withdrawn = trial.borrowed.withdrawFor(shape.head());
             takeTurn(shape);
@@ -242,11 +254,11 @@ final class TurnWalk {
             againOrLeave(shape, false);
             return;
         }
-        int before = cycle.placements.size();
+        int before = draft.placements.size();
         QueuedJob head = shape.head();
         boolean madeRoom = trial.look(demand, head);
-        if (cycle.placements.size() > before) {
-            line.holds(shape, cycle.placements.getLast().workers());
+        if (draft.placements.size() > before) {
+            line.holds(shape, draft.placements.getLast().workers());
         } else if (madeRoom
                 || shape.rest() == Shape.Rest.REFUSED
                         && (shape.placed().atEnd() || shape.head() != head)) {
@@ -265,7 +277,7 @@ final class TurnWalk {
 
     /// A job that would run into a reservation gets no protection, but a shorter one may.
     private void noteShorter(QueuedJob refused) {
-        if (!trial.anyRefused() && !guard.hearsAll() && cycle.state.windows().anyReserved()) {
+        if (!trial.anyRefused() && !guard.hearsAll() && draft.state.windows().anyReserved()) {
             refused.shape().placed().firstShorter(refused.runMillis()).ifPresent(shorter::add);
         }
     }
@@ -296,7 +308,7 @@ final class TurnWalk {
     private void passResting(Shape shape) {
         boolean each = guard.hearsAll() && guard.asksForMore() && LaneFeed.takesTurns(shape);
         if (each && !shape.placed().atEnd()) {
-            cycle.pass(shape);
+            draft.cursors.pass(shape);
         }
         againOrLeave(shape, each);
     }

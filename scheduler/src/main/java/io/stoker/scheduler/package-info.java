@@ -16,11 +16,12 @@
 /// GPUs, so finding a node scans no nodes. The free index is part of the state; planning borrows it
 /// in a transaction, because a copy would cost more than the cycle.
 ///
-/// A `Cycle` settles claims and promises, then passes over each realm (`RealmPass`). A walk picks
-/// the next job, and a `JobTrial` asks the `Rules`, the `Protection` against starvation, a
-/// `TimeGuard` (backfilling) and the `Placer`. A job without room may get it from `ElasticShrink`,
-/// then `Preemption`, then `Defragmentation`. `ElasticGrowth` takes what is left. Looking ahead
-/// vacates `RunningJobs` in the same transaction and asks the same `Placer`.
+/// A `Cycle` settles claims and promises, then passes over each realm (`RealmPass`). All passes add
+/// to one `PlanDraft`. A walk picks the next job, and a `JobTrial` asks the `Rules`, the
+/// `Protection` against starvation, a `TimeGuard` (backfilling) and the `Placer`. A job without
+/// room may get it from `ElasticShrink`, then `Preemption`, then `Defragmentation`. `ElasticGrowth`
+/// takes what is left. Looking ahead vacates `RunningJobs` in the same transaction and asks the
+/// same `Placer`.
 ///
 /// # Cycle
 ///
@@ -30,11 +31,10 @@
 /// rules at once, so later decisions of the same plan see it. Jobs stay in the queue: the cycle
 /// only moves a cursor in each shape. At the end it rolls the index back and resets the cursors.
 ///
-/// Work is counted in steps, not in time. A cycle ends early when it has used its budget or its
-/// `CycleLimits`, or when the host's `CyclePause` says that a request waits. The next cycle
-/// continues a *paused* walk where it stopped, and begins an *interrupted* one at the front again.
-/// The plan so far is valid in each case. An exception skips the rollback, so the caller must then
-/// rebuild the queue and the index.
+/// `CycleBudget` counts work in steps, not in time, and holds the one reason for which the cycle
+/// ends: all jobs had their turn, a limit is reached, or the host's `CyclePause` says that a
+/// request waits. The plan so far is valid in each case. An exception skips the rollback, so the
+/// caller must then rebuild the queue and the index.
 @NullMarked
 package io.stoker.scheduler;
 

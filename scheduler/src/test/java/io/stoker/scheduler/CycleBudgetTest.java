@@ -93,7 +93,7 @@ class CycleBudgetTest {
                 state.free().stir();
             }
             cycle = plan(state, backfill);
-            assertThat(cycle.report().work()).isLessThan(Cycle.BUDGET + 1_000);
+            assertThat(cycle.report().work()).isLessThan(CycleBudget.STEPS + 1_000);
             assertThat(++cycles).isLessThan(12);
         } while (cycle.plan().isEmpty() && cycle.againAt() == NOW);
 
@@ -178,7 +178,7 @@ class CycleBudgetTest {
 
         CyclePlan first = Planner.plan(state, policy, _ -> false, NOW, 99);
 
-        assertThat(first.report().work()).isBetween(Cycle.BUDGET, Cycle.BUDGET + 2_000);
+        assertThat(first.report().work()).isBetween(CycleBudget.STEPS, CycleBudget.STEPS + 2_000);
         assertThat(first.againAt()).isEqualTo(NOW);
         assertThat(Stream.generate(() -> Planner.plan(state, policy, _ -> false, NOW, 99)).limit(3))
                 .anyMatch(later -> later.plan().evictions().size() == 1);

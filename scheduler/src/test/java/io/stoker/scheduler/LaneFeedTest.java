@@ -133,7 +133,7 @@ class LaneFeedTest {
         CyclePlan cycle =
                 Planner.plan(state, Clusters.PLAIN.withBackfill("easy"), _ -> false, 10, 99);
 
-        assertThat(cycle.report().work()).isLessThan(100 * Cycle.TURN_WORK);
+        assertThat(cycle.report().work()).isLessThan(100 * CycleBudget.TURN_WORK);
         assertThat(state.pending().reasonFor(2_000))
                 .containsInstanceOf(PendingReason.Resources.class);
     }
@@ -153,7 +153,8 @@ class LaneFeedTest {
                     .as("seed %d", seed)
                     .isEqualTo(each.plan());
             evictions += indexed.plan().evictions().size();
-            long turnsSaved = (each.report().work() - indexed.report().work()) / Cycle.TURN_WORK;
+            long turnsSaved =
+                    (each.report().work() - indexed.report().work()) / CycleBudget.TURN_WORK;
             leftOut += turnsSaved > 200 ? 1 : 0;
         }
         if (Seeds.areFixed()) {
