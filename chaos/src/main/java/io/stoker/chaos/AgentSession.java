@@ -94,7 +94,8 @@ final class AgentSession implements AgentProtocol.Agent {
                                             m.key().rank(),
                                             m.exit(),
                                             AgentProtocol.exitAgoMillis(
-                                                    machine.exitAgoMillis(m.key()))));
+                                                    machine.exitAgoMillis(m.key())),
+                                            0));
             case Message.Checkpoint m ->
                     protocol.report(
                             m.report(),

@@ -3,8 +3,14 @@ package io.stoker.chaos;
 import static io.stoker.chaos.Violation.require;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.control.Effect;
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.model.Cause;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.event.Event;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.worker.Order;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,6 +29,7 @@ final class CheckpointTruth {
     private record Save(WorkerKey key, long step) {}
 
     private final Set<Save> rightful = new LinkedHashSet<>();
+    private final Set<WorkerKey> interrupted = new LinkedHashSet<>();
     private final Map<Long, BitSet> partsByStep = new TreeMap<>();
     private final Map<Long, Long> newestByJob = new TreeMap<>();
 
@@ -32,6 +39,30 @@ final class CheckpointTruth {
     /// A worker saved while its GPUs were still its own.
     void saved(WorkerKey key, long step) {
         rightful.add(new Save(key, step));
+    }
+
+    void interrupted(WorkerKey key) {
+        interrupted.add(key);
+    }
+
+    /// A worker that has left its gang does not count: the others have finished the work.
+    void requireNoSuccessWhenInterrupted(List<Effect.Publish> events, ClusterState state) {
+        for (Effect.Publish published : events) {
+            if (published.event() instanceof Event.AttemptEnded end
+                    && end.cause() == Cause.SUCCESS
+                    && state.has(ClusterFeature.INTERRUPTED_EXITS)
+                    && state.jobs().get(end.jobId()) instanceof Job job
+                    && job.attemptOf(end.epoch()) instanceof Attempt attempt) {
+                require(
+                        attempt.members().stream()
+                                .noneMatch(one ->
+                                        interrupted.contains(
+                                                new WorkerKey(job.id(), end.epoch(), one.rank()))),
+                        "checkpoints: job %d is complete, but a drain has interrupted its epoch %d",
+                        job.id(),
+                        end.epoch());
+            }
+        }
     }
 
     void placed(Event.GangPlaced gang) {

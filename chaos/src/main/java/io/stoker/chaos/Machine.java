@@ -10,6 +10,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.checkpoint.CheckpointReport;
+import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.generator.Draws;
 import io.stoker.model.worker.Order;
 import java.util.List;
@@ -36,6 +37,9 @@ final class Machine {
     /// Longer than the guard of the lease needs to look.
     private static final long WAKING_MILLIS = 600;
 
+    /// Longer than any save.
+    private static final long SAVE_MILLIS = 450;
+
     private static final long STEPS_AN_EPOCH = 1_000;
     private static final double LONG_RUNS = 0.08;
     private static final WorkerExit KILLED =
@@ -53,6 +57,9 @@ final class Machine {
         void began(int node, WorkerKey key, Order.StartWorker order);
 
         void saved(WorkerKey key, long step);
+
+        /// It has exited with its work unfinished, in answer to a drain's signal.
+        void interrupted(WorkerKey key);
 
         /// Its whole machine stands still.
         void paused(WorkerKey key);
@@ -216,15 +223,27 @@ final class Machine {
         return true;
     }
 
-    /// Asks a worker to save and go on.
+    /// Asks a worker to save and go on. Every third job saves and exits with 0 instead.
     ///
     /// @return whether it hears that
-    boolean askToSave(WorkerKey key) {
+    boolean askToSave(WorkerKey key, SaveReason why) {
         Work work = live.get(key);
         if (work != null && !work.stubborn()) {
             save(work);
+            if (key.jobId() % 3 == 0) {
+                kernel.after(SAVE_MILLIS, () -> exitsAfterSave(work, why));
+            }
         }
         return work == null || !work.stubborn();
+    }
+
+    private void exitsAfterSave(Work work, SaveReason why) {
+        if (why == SaveReason.DRAIN
+                && live.get(work.key()) == work
+                && !blocked.contains(work.key())) {
+            watcher.interrupted(work.key());
+        }
+        end(work, WorkerExit.SUCCESS);
     }
 
     private void save(Work work) {

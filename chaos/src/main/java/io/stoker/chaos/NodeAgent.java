@@ -334,7 +334,7 @@ final class NodeAgent implements Machine.Ears {
                 }
             }
             case AgentAction.AskToSave ask -> {
-                if (!machine.askToSave(ask.key())) {
+                if (!machine.askToSave(ask.key(), ask.why())) {
                     later(new AgentInput.NoticeUnheard(ask.key()));
                 }
             }

@@ -110,6 +110,7 @@ final class Truth implements Machine.Watcher {
             held.replaceAll((_, one) -> new Held(one.milli(), one.since() + millis));
         }
         lastAt = state.lastAt();
+        checkpoints.requireNoSuccessWhenInterrupted(events, state);
         for (Effect.Publish published : events) {
             Event event = published.event();
             diary.note(() -> index + " " + told(event));
@@ -302,6 +303,11 @@ final class Truth implements Machine.Watcher {
         if (held.containsKey(key)) {
             checkpoints.saved(key, step);
         }
+    }
+
+    @Override
+    public void interrupted(WorkerKey key) {
+        checkpoints.interrupted(key);
     }
 
     @Override

@@ -96,6 +96,7 @@ public final class CheckpointCodec {
             case DRAIN -> io.stoker.protocol.proto.SaveReason.SAVE_REASON_DRAIN;
             case MAINTENANCE -> io.stoker.protocol.proto.SaveReason.SAVE_REASON_MAINTENANCE;
             case STOP -> io.stoker.protocol.proto.SaveReason.SAVE_REASON_STOP;
+            case PRECAUTION -> io.stoker.protocol.proto.SaveReason.SAVE_REASON_PRECAUTION;
         };
     }
 
@@ -109,6 +110,7 @@ public final class CheckpointCodec {
             case SAVE_REASON_DRAIN -> SaveReason.DRAIN;
             case SAVE_REASON_MAINTENANCE -> SaveReason.MAINTENANCE;
             case SAVE_REASON_STOP -> SaveReason.STOP;
+            case SAVE_REASON_PRECAUTION -> SaveReason.PRECAUTION;
             case UNRECOGNIZED -> throw WordsCodec.unknown("checkpoint.why", why);
         };
     }

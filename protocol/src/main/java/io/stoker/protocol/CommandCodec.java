@@ -226,6 +226,7 @@ public final class CommandCodec {
                     record.setReportWorkerExited(
                             CommandRecord.ReportWorkerExited.newBuilder()
                                     .setAgoMillis(c.agoMillis())
+                                    .setSteppedAt(c.steppedAt())
                                     .setJobId(c.jobId())
                                     .setEpoch(c.epoch())
                                     .setRank(c.rank())

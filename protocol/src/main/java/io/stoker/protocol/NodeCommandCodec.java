@@ -96,7 +96,8 @@ final class NodeCommandCodec {
                         body.getEpoch(),
                         body.getRank(),
                         RecordCodec.decode(body.getExit()),
-                        body.getAgoMillis());
+                        body.getAgoMillis(),
+                        body.getSteppedAt());
             }
             case REGISTER_NODE -> registerNode(at, record.getRegisterNode());
             case SUSPECT_NODE -> new Command.SuspectNode(at, record.getSuspectNode().getNodeId());

@@ -143,7 +143,13 @@ final class RandomCommands extends RandomCluster {
             case 10 -> new Command.ReportWorkerStarted(at, number(), number(), whole());
             case 11 ->
                     new Command.ReportWorkerExited(
-                            at, number(), number(), whole(), exit(), at % 2 * 5_000);
+                            at,
+                            number(),
+                            number(),
+                            whole(),
+                            exit(),
+                            at % 2 * 5_000,
+                            at % 3 * 7_000);
             case 12 -> new Command.RegisterNode(at, node(), text(0, 20), list(4, this::running));
             case 13 -> new Command.SuspectNode(at, whole());
             case 14 -> new Command.ClearSuspicion(at, whole());

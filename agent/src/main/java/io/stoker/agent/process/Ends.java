@@ -96,6 +96,17 @@ final class Ends {
                     "its exit code is not known: the file exit or ended in %s is damaged"
                             .formatted(directory.path()));
         }
+        // An agent that has restarted during its own stop knows the cause only from this file.
+        Optional<Cause> interrupted =
+                directory
+                        .stopped()
+                        .filter(cause -> cause.blame() == Cause.Blame.INFRASTRUCTURE)
+                        .filter(_ ->
+                                programCode.equals(Optional.of(0))
+                                        && directory.stopStage().isPresent());
+        if (interrupted.isPresent()) {
+            return new WorkerExit(0, interrupted.get(), "");
+        }
         Optional<Integer> code = programCode;
         boolean batch = Files.isDirectory(directory.asks());
         // A batch script's code is its own, as under Slurm.

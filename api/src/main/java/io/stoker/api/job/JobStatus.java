@@ -159,7 +159,15 @@ public record JobStatus(
             @Doc("nodes whose checkpoint store has all or part of it") List<String> keptOn) {}
 
     public record AwaitedCheckpoint(
-            @Values({"periodic", "request", "time_limit", "drain", "maintenance", "stop"})
+            @Values({
+                        "periodic",
+                        "request",
+                        "time_limit",
+                        "drain",
+                        "maintenance",
+                        "stop",
+                        "precaution"
+                    })
                     String why,
             String by,
             @Timestamp @Nullable String at,
@@ -167,7 +175,15 @@ public record JobStatus(
 
     public record CheckpointOutcome(
             @Values({"saved", "refused", "failed", "unanswered"}) String outcome,
-            @Values({"periodic", "request", "time_limit", "drain", "maintenance", "stop"})
+            @Values({
+                        "periodic",
+                        "request",
+                        "time_limit",
+                        "drain",
+                        "maintenance",
+                        "stop",
+                        "precaution"
+                    })
                     String why,
             int attempt,
             @Doc("null where the whole gang was asked") @Nullable Integer rank,

@@ -9,6 +9,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.JobState;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.event.Event;
@@ -100,7 +101,14 @@ final class AttemptDecisions {
             return Decision.nothing("job %d rank %d ended already".formatted(job.id(), c.rank()));
         }
         var events = new ArrayList<Event>(8);
-        exit(state, c.at(), worker, c.exit(), events);
+        if (attempt.live()
+                && !worker.left()
+                && InterruptedExits.answeredBy(state, worker, c).orElse(null)
+                        instanceof SaveReason why) {
+            InterruptedExits.end(worker, c.exit(), why, events);
+        } else {
+            exit(state, c.at(), worker, c.exit(), events);
+        }
         return Decision.done(LateExits.backdate(state, c, events), job.id());
     }
 

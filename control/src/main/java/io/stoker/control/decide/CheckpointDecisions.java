@@ -51,6 +51,7 @@ public final class CheckpointDecisions {
                 known.asked()
                         .filter(asked -> asked.epoch() == c.epoch())
                         .map(Checkpoints.Asked::why)
+                        .or(() -> InterruptedExits.answeredAlike(state, job, c))
                         .orElse(SaveReason.PERIODIC);
         return done(
                 job,
@@ -106,6 +107,13 @@ public final class CheckpointDecisions {
         }
         var asked = new Checkpoints.Asked(attempt.epoch(), c.at(), c.untilAt(), c.why(), c.by());
         return done(job, new Event.CheckpointAsked(job.id(), asked));
+    }
+
+    /// {@return the reason of a request that the leader makes because the job may soon be stopped}
+    public static SaveReason precaution(ClusterState state) {
+        return state.has(ClusterFeature.INTERRUPTED_EXITS)
+                ? SaveReason.PRECAUTION
+                : SaveReason.REQUEST;
     }
 
     /// Nobody waits for the answer any more: its time is over, or nobody is left to give it.

@@ -51,6 +51,14 @@ final class OwnWish {
                 .withMemoryKill(exit.memoryKill());
     }
 
+    /// {@return whether the job's `retries.exitCodes` give this code a meaning}
+    static boolean isNamed(Job job, int code) {
+        ExitCodes codes = job.spec().retries().exitCodes();
+        return codes.requeue().contains(code)
+                || codes.hold().contains(code)
+                || codes.fail().contains(code);
+    }
+
     /// {@return whether running it again would be of no use}
     static boolean isLast(Job job, WorkerExit exit) {
         return exit.cause() == Cause.USER_ERROR

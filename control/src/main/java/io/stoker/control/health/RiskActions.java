@@ -1,5 +1,6 @@
 package io.stoker.control.health;
 
+import io.stoker.control.decide.CheckpointDecisions;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.PlanningFailure;
@@ -19,7 +20,6 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.checkpoint.CheckpointInterval;
 import io.stoker.model.checkpoint.Checkpoints;
-import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.command.Command;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
@@ -119,7 +119,11 @@ final class RiskActions {
                 long untilAt = now + Math.max(ANSWER_MILLIS, one.job.spec().stop().graceMillis());
                 actions.propose(
                         new Command.AskCheckpoint(
-                                now, one.job.id(), SaveReason.REQUEST, untilAt, BY));
+                                now,
+                                one.job.id(),
+                                CheckpointDecisions.precaution(state),
+                                untilAt,
+                                BY));
             }
         }
     }

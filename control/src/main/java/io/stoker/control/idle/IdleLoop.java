@@ -1,5 +1,6 @@
 package io.stoker.control.idle;
 
+import io.stoker.control.decide.CheckpointDecisions;
 import io.stoker.control.decide.UseDecisions;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
@@ -11,7 +12,6 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
-import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.UseCommand;
 import io.stoker.model.event.Event;
@@ -226,7 +226,7 @@ public final class IdleLoop implements Loop, SchedulingLoop.Urgent {
                     new Command.AskCheckpoint(
                             now,
                             live.job().id(),
-                            SaveReason.REQUEST,
+                            CheckpointDecisions.precaution(state),
                             now + Math.max(SAVE_MILLIS, rule.noticeMillis()),
                             "stoker"));
         }

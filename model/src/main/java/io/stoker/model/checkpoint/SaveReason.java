@@ -13,12 +13,19 @@ public enum SaveReason {
     /// Maintenance begins soon on a node of it.
     MAINTENANCE("before maintenance"),
     /// It has to stop.
-    STOP("before its stop");
+    STOP("before its stop"),
+    /// A node of it is likely to fail, or the idle rule may soon stop it.
+    PRECAUTION("as a precaution");
 
     private final String words;
 
     SaveReason(String words) {
         this.words = words;
+    }
+
+    /// {@return whether Stoker asks for its own reasons, and the job is meant to keep running}
+    public boolean interrupts() {
+        return this == DRAIN || this == MAINTENANCE || this == PRECAUTION;
     }
 
     /// {@return when it saves, for people: such as `before its stop`}

@@ -218,11 +218,19 @@ public sealed interface Command
     /// Says that a worker ended. Reports may come late or twice, hence the epoch.
     ///
     /// @param agoMillis the time since the exit; 0 for a prompt report, or when it is not known
+    /// @param steppedAt when the leader last heard the attempt's progress rise, epoch ms; 0 for
+    ///   never
     record ReportWorkerExited(
-            long at, long jobId, long epoch, int rank, WorkerExit exit, long agoMillis)
+            long at,
+            long jobId,
+            long epoch,
+            int rank,
+            WorkerExit exit,
+            long agoMillis,
+            long steppedAt)
             implements JobCommand {
         public ReportWorkerExited(long at, long jobId, long epoch, int rank, WorkerExit exit) {
-            this(at, jobId, epoch, rank, exit, 0);
+            this(at, jobId, epoch, rank, exit, 0, 0);
         }
     }
 

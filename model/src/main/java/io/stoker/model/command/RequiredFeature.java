@@ -1,6 +1,7 @@
 package io.stoker.model.command;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.policy.PolicySettings;
@@ -37,6 +38,10 @@ public final class RequiredFeature {
                     c.successor().isEmpty()
                             ? ClusterFeature.BASE
                             : ClusterFeature.KEYS_END_WITH_TOKENS;
+            case Command.AskCheckpoint c ->
+                    c.why() == SaveReason.PRECAUTION
+                            ? ClusterFeature.INTERRUPTED_EXITS
+                            : ClusterFeature.BASE;
             case Command.PutSchedule _,
                     Command.SubmitJob _,
                     Command.SubmitWorkflow _,
@@ -45,7 +50,6 @@ public final class RequiredFeature {
             case ChangeSettings _,
                     Command.AmendJob _,
                     Command.AnnounceStop _,
-                    Command.AskCheckpoint _,
                     Command.AvoidNode _,
                     Command.CancelJob _,
                     Command.ChangeKey _,

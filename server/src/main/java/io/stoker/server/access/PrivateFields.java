@@ -277,7 +277,8 @@ final class PrivateFields {
                         worker.at(),
                         worker.step(),
                         worker.of(),
-                        onlySteps(worker.scalars())));
+                        onlySteps(worker.scalars()),
+                        worker.steppedAt()));
         return shown;
     }
 

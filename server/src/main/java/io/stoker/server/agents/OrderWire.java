@@ -5,6 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.access.IssuerUser;
 import io.stoker.model.access.UserId;
+import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
@@ -81,7 +82,11 @@ final class OrderWire {
                                     .setJobId(o.jobId())
                                     .setEpoch(o.epoch())
                                     .setRank(o.rank())
-                                    .setWhy(CheckpointCodec.encode(o.why()))
+                                    .setWhy(
+                                            CheckpointCodec.encode(
+                                                    o.why() == SaveReason.PRECAUTION
+                                                            ? SaveReason.REQUEST
+                                                            : o.why()))
                                     .setLeftMillis(o.leftMillis()));
             case Order.StopWorker o ->
                     out.setStop(

@@ -4,6 +4,7 @@ import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.command.Command;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.measure.WorkerTotal;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
@@ -14,6 +15,7 @@ import io.stoker.protocol.proto.WorkerExited;
 import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Peer;
+import io.stoker.server.view.JobProgress;
 import io.stoker.trust.Holder;
 import java.util.List;
 import java.util.Optional;
@@ -94,10 +96,27 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                         m.getRefused(),
                         m.getMemoryKill());
         long ago = AgentProtocol.exitAgoMillis(m.getAgoMillis());
+        long steppedAt = steppedAt(m.getJobId(), m.getEpoch());
         protocol.report(
                 m.getReport(),
                 at ->
                         new Command.ReportWorkerExited(
-                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit, ago));
+                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit, ago, steppedAt));
+    }
+
+    private long steppedAt(long jobId, long epoch) {
+        // Only for jobs that need it, because it reads all ranks.
+        boolean wasAsked =
+                shell.views().job(jobId).stream()
+                        .flatMap(job -> job.checkpoints().heard().stream())
+                        .anyMatch(one -> one.why().interrupts());
+        if (!wasAsked || !shell.views().has(ClusterFeature.INTERRUPTED_EXITS)) {
+            return 0;
+        }
+        return shell.views().progress(jobId).values().stream()
+                .filter(one -> one.epoch() == epoch)
+                .mapToLong(JobProgress.Worker::steppedAt)
+                .max()
+                .orElse(0);
     }
 }

@@ -36,8 +36,14 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
     /// @param step the step it is at, -1 when it did not say
     /// @param of steps in all, 0 when it did not say
     /// @param scalars its numbers by name
+    /// @param steppedAt when its step was last heard to rise towards the same total; 0 for never
     public record Worker(
-            long epoch, long at, long step, long of, SortedMap<String, Double> scalars) {
+            long epoch,
+            long at,
+            long step,
+            long of,
+            SortedMap<String, Double> scalars,
+            long steppedAt) {
         public Worker {
             scalars = new TreeMap<>(scalars);
         }
@@ -46,12 +52,14 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
         Worker with(Worker newer) {
             SortedMap<String, Double> all = new TreeMap<>(scalars);
             all.putAll(newer.scalars);
+            boolean stepped = step >= 0 && newer.step > step && newer.of == of;
             return new Worker(
                     newer.epoch,
                     newer.at,
                     newer.step < 0 ? step : newer.step,
                     newer.of == 0 ? of : newer.of,
-                    all);
+                    all,
+                    stepped ? newer.at : steppedAt);
         }
     }
 

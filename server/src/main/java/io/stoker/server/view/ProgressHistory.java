@@ -102,7 +102,7 @@ final class ProgressHistory {
         long before = bytes(job.workers.get(words.rank()));
         job.workers.merge(
                 words.rank(),
-                new Worker(words.epoch(), at, words.step(), words.of(), values),
+                new Worker(words.epoch(), at, words.step(), words.of(), values, 0),
                 Worker::with);
         count(job, bytes(job.workers.get(words.rank())) - before);
         if (job.workers.firstKey() == words.rank()) {

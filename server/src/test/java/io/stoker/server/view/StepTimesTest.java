@@ -14,7 +14,7 @@ class StepTimesTest {
         SortedMap<Integer, JobProgress.Worker> workers = new TreeMap<>();
         for (int rank = 0; rank < seconds.length; rank++) {
             TreeMap<String, Double> scalars = new TreeMap<>(Map.of(StepTimes.NAME, seconds[rank]));
-            workers.put(rank, new JobProgress.Worker(1, 0, 10, 0, scalars));
+            workers.put(rank, new JobProgress.Worker(1, 0, 10, 0, scalars, 0));
         }
         return workers;
     }

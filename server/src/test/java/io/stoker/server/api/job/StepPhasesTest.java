@@ -22,7 +22,8 @@ class StepPhasesTest {
                                 "compute_seconds",
                                 compute,
                                 "communication_seconds",
-                                communication)));
+                                communication)),
+                0);
     }
 
     @Test
@@ -46,7 +47,8 @@ class StepPhasesTest {
 
     @Test
     void stepSecondsAloneCountAsCompute() {
-        var worker = new JobProgress.Worker(1, 0, 0, 0, new TreeMap<>(Map.of("step_seconds", 2.0)));
+        var worker =
+                new JobProgress.Worker(1, 0, 0, 0, new TreeMap<>(Map.of("step_seconds", 2.0)), 0);
         assertThat(new StepPhases(new TreeMap<>(Map.of(0, worker))).criticalPath())
                 .containsExactly(new JobProfile.PathPart("compute", 0, 2));
     }
