@@ -5,11 +5,13 @@ import { link } from '../core/router.js';
 import { bar, dateMark } from './marks.js';
 import { detail, filledColumns } from './table.js';
 
+/** @typedef {{queue: string, setting: string, unit: string, limit: number, used: ?number, resetsAt: ?string}} LimitUse */
+
 /**
  * @typedef {object} Queue
  * @property {{name: string}} metadata
  * @property {Record<string, number> & {owns: string}} spec
- * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string, inherited: {setting: string, value: string, from: string}[]}} status
+ * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string, inherited: {setting: string, value: string, from: string}[], pausedBy?: string, limits?: LimitUse[], spentPerUser?: Record<string, number>}} status
  * @typedef {import('./table.js').Column<Queue>} Column
  */
 
@@ -44,9 +46,19 @@ function subtreeSum(queues, value) {
   return (/** @type {Queue} */ queue) => sums.get(queue.metadata.name) ?? 0;
 }
 
+/** @param {LimitUse} one */
+const limitText = ({ setting, unit, limit, used }) =>
+  `${used === null ? '' : `${trim(used, 2)} of `}${trim(limit, 2)} ${unit}${setting.endsWith('-per-user') ? ' per user' : ''}`;
+
 /** @param {Queue} queue */
-function budgets({ spec, status }) {
-  /** @type {(text: string, ratio: number, refill: string) => unknown} */
+const limitsAbove = ({ metadata, status }) => (status.limits ?? []).filter((one) => one.queue !== metadata.name);
+
+/** @param {Queue} queue */
+function budgets(queue) {
+  const { metadata, spec, status } = queue;
+  const perUser = status.limits?.find((one) => one.queue === metadata.name && one.setting === 'budget-per-user');
+  const [[user, seconds] = ['', 0]] = Object.entries(status.spentPerUser ?? {}).sort((a, b) => b[1] - a[1]);
+  /** @type {(text: string, ratio: number, refill: ?string) => unknown} */
   const budget = (text, ratio, refill) =>
     html`<div>${text}${bar(ratio, ratio >= 0.9 ? 'danger' : undefined)}${detail(refill && html`resets ${dateMark(refill)}`)}</div>`;
   const all = [
@@ -62,6 +74,15 @@ function budgets({ spec, status }) {
         status.spentDollars / spec.budgetDollars,
         status.dollarsRefillAt,
       ),
+    perUser &&
+      budget(
+        joined(limitText(perUser), user && `${user} has spent ${trim(seconds / 3600, 2)}`),
+        seconds / spec.budgetPerUserGpuSeconds,
+        perUser.resetsAt,
+      ),
+    ...limitsAbove(queue)
+      .filter((one) => one.resetsAt)
+      .map((one) => budget(`${limitText(one)} (from ${one.queue})`, (one.used ?? 0) / one.limit, one.resetsAt)),
   ].filter(Boolean);
   return all.length ? all : '–';
 }
@@ -89,9 +110,9 @@ export function useColumns(queues, shown = queues) {
       'Queue',
       ({
         metadata: { name },
-        spec,
+        status,
       }) => html`<a class="name" data-queue=${name} href=${link('jobs', '', { queue: name })}>${name}</a>
-      ${spec.paused ? html`<span class="badge why">paused</span>` : nothing}`,
+      ${status.pausedBy ? html`<span class="badge why">${status.pausedBy === name ? 'paused' : `paused by ${status.pausedBy}`}</span>` : nothing}`,
     ],
     [
       'GPUs',
@@ -177,6 +198,15 @@ export const RULE_COLUMNS = [
         spec.maxStorageMib && `${mib(spec.maxStorageMib)} storage`,
         spec.maxNetworkMbps && `${count(spec.maxNetworkMbps)} Mbit/s`,
         spec.lendGpuMilli >= 0 && `${gpus(spec.lendGpuMilli)} lent`,
+      ),
+  ],
+  [
+    'Limits from above',
+    (queue) =>
+      joined(
+        ...limitsAbove(queue)
+          .filter((one) => !one.resetsAt)
+          .map((one) => `${one.setting} ${limitText(one)} (from ${one.queue})`),
       ),
   ],
   [

@@ -66,7 +66,7 @@ class ServiceLifeTest {
         QueueSpec queue =
                 new QueueSpec("default", false)
                         .toBuilder().limits(QueueLimits.NONE.withHardBudget(true)).build();
-        long window = QueueLimits.MAX_WINDOW_MILLIS;
+        long window = QueueSpec.MAX_WINDOW_MILLIS;
         Theatre theatre = stage.theatre;
         theatre.ask(new Command.PutQueue(theatre.now, queue.withBudget(120_000, window), "ada"));
         stage.put(chat("v1", 1));

@@ -138,8 +138,7 @@ final class JobStep {
         return JobQueues.rules(
                         job.spec(),
                         queue ->
-                                QueueAdmission.of(queue, state.queues()::get)
-                                        .at(state.featureLevel()))
+                                QueueAdmission.of(queue, state.queues()::get, state.featureLevel()))
                 .maxGraceMillis();
     }
 

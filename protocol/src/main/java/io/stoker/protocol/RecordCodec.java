@@ -138,7 +138,9 @@ final class RecordCodec {
                         record.getMaxMemoryMib(),
                         record.getMaxNetworkMbps(),
                         record.getMaxStorageMib(),
-                        record.getHardBudget()),
+                        record.getHardBudget(),
+                        0,
+                        0),
                 UserCodec.decode(record.getAdmission()),
                 0,
                 false,
@@ -156,6 +158,15 @@ final class RecordCodec {
                 .addAllAverages(usage.averages())
                 .setSpentGpuMillis(usage.spentGpuMillis())
                 .setSpentMicroDollars(usage.spentMicroDollars())
+                .addAllSpenders(
+                        usage.spenders().stream()
+                                .map(one ->
+                                        UsageRecord.Spender.newBuilder()
+                                                .setUser(one.user())
+                                                .setAt(one.at())
+                                                .setSpent(one.spent())
+                                                .build())
+                                .toList())
                 .addAllUsers(usage.users().stream().map(RecordCodec::encodeUser).toList())
                 .build();
     }
@@ -173,7 +184,11 @@ final class RecordCodec {
                 record.getAveragesList(),
                 record.getSpentGpuMillis(),
                 record.getSpentMicroDollars(),
-                record.getUsersList().stream().map(RecordCodec::decodeUser).toList());
+                record.getUsersList().stream().map(RecordCodec::decodeUser).toList(),
+                record.getSpendersList().stream()
+                        .map(one ->
+                                new UsageImage.Spender(one.getUser(), one.getAt(), one.getSpent()))
+                        .toList());
     }
 
     private static UsageRecord.OfUser encodeUser(UsageImage.OfUser use) {

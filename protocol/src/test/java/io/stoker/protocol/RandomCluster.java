@@ -172,7 +172,9 @@ abstract class RandomCluster extends RandomJobs {
                                         quota,
                                         2L * quota,
                                         5L * quota,
-                                        budget % 2 == 1))
+                                        budget % 2 == 1,
+                                        0,
+                                        0))
                         .build();
     }
 

@@ -307,7 +307,8 @@ final class RandomStates extends RandomCluster {
                                 number(),
                                 number(),
                                 number(),
-                                number())));
+                                number())),
+                List.of(new UsageImage.Spender(text(1, 20), number(), number())));
     }
 
     private GpuTime gpuTime() {

@@ -3,7 +3,6 @@ package io.stoker.scheduler;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.plan.GangPlacement;
-import io.stoker.model.queue.JobQueues;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.Shape;
@@ -67,8 +66,11 @@ final class ClaimedStarts {
         return state.running().tenants().anyLimit()
                 && rules.refuses(run).isPresent()
                 && state.running().stopping().stream()
-                        .flatMap(gang -> JobQueues.of(gang.job().spec()).stream())
-                        .anyMatch(JobQueues.of(run.spec())::contains);
+                        .anyMatch(gang ->
+                                state.running()
+                                        .tenants()
+                                        .tree()
+                                        .shareLimits(gang.job().spec(), run.spec()));
     }
 
     /// Starts those of the others that fit now. They have had their turn, so they go before the

@@ -203,7 +203,7 @@ final class JobTrial {
                                     limit.jobs(),
                                     limit.gpuMilli());
                     case PendingReason.QueueLimit limit ->
-                            ifHolds(tenants.held(limit.queue()), limit.jobs(), limit.gpuMilli());
+                            ifHolds(tenants.counted(limit.queue()), limit.jobs(), limit.gpuMilli());
                     default -> Optional.empty();
                 };
         boolean ofUser = reason instanceof PendingReason.UserLimit;

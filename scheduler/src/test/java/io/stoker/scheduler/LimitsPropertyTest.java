@@ -154,13 +154,22 @@ class LimitsPropertyTest {
     }
 
     private boolean withinLimits(PendingJob job) {
-        QueueSpec queue = specs.get(job.spec().queue());
+        return specs.values().stream()
+                .filter(queue -> isAtOrBelow(job, queue))
+                .allMatch(queue -> withinLimits(job, queue));
+    }
+
+    private static boolean isAtOrBelow(PendingJob job, QueueSpec queue) {
+        return (job.spec().queue() + "/").startsWith(queue.name() + "/");
+    }
+
+    private boolean withinLimits(PendingJob job, QueueSpec queue) {
         int jobs = 0;
         int usersJobs = 0;
         long gpus = job.spec().totalGpuMilli();
         long usersGpus = gpus;
         for (PendingJob other : running.values()) {
-            if (other.spec().queue().equals(queue.name())) {
+            if (isAtOrBelow(other, queue)) {
                 jobs++;
                 gpus += other.spec().totalGpuMilli();
                 if (other.spec().user().equals(job.spec().user())) {

@@ -6,6 +6,7 @@ import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import io.stoker.api.schema.Values;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A queue with its quota, limits and load.")
@@ -23,7 +24,7 @@ public record Queue(
             long maxGpuMilliPerUser,
             int maxJobsPerUser,
             double budgetGpuSeconds,
-            double budgetWindowSeconds,
+            @Doc("-1 for the calendar month in UTC, as for each window") double budgetWindowSeconds,
             String order,
             String place,
             @Doc("for each window; 0 for no budget") double budgetDollars,
@@ -44,7 +45,9 @@ public record Queue(
             @Doc("settings that it does not take from the queues above, or `none`")
                     String noInherit,
             @Doc("nodes that it gets back from other queues at once, such as `n[03-04]`; or `none`")
-                    String owns) {}
+                    String owns,
+            @Doc("of each user for each window; 0 for no budget") double budgetPerUserGpuSeconds,
+            double budgetPerUserWindowSeconds) {}
 
     public record Status(
             int pending,
@@ -56,7 +59,8 @@ public record Queue(
             long borrowedGpuMilli,
             long pendingGpuMilli,
             long recentGpuMilli,
-            double spentGpuSeconds,
+            @Doc("with the queues below, as are dollars, memory, network and storage")
+                    double spentGpuSeconds,
             @Timestamp @Nullable String budgetRefillsAt,
             @Nullable Double oldestPendingSeconds,
             @Doc("in the window of `budgetDollars`; null without that budget")
@@ -67,5 +71,15 @@ public record Queue(
             @Doc("scratch space that is held, and the newest checkpoints of unfinished jobs")
                     long storageMib,
             @Doc("in effect, with those of the queues above") @Nullable AdmissionRules admission,
-            List<InheritedValue> inherited) {}
+            List<InheritedValue> inherited,
+            @Doc("the nearest paused queue among this one and those above") @Omitted
+                    @Nullable String pausedBy,
+            @Doc("its own and those of the queues above, if any") @Omitted
+                    @Nullable List<LimitUse> limits,
+            @Doc("GPU-seconds by user, with a budget per user") @Omitted
+                    @Nullable Map<String, Double> spentPerUser,
+            @Doc("sums with the queues below, if there are any") @Omitted
+                    @Nullable Subtree subtree) {}
+
+    public record Subtree(int pending, int scheduled, int running, long heldGpuMilli) {}
 }

@@ -19,7 +19,8 @@ public record QueueChange(
         @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxGpuMilliPerUser,
         @Range(min = 0, max = 1_000_000_000) @Nullable Integer maxJobsPerUser,
         @Nullable Double budgetGpuSeconds,
-        @Nullable Double budgetWindowSeconds,
+        @Doc("-1 for the calendar month in UTC, as for each window")
+                @Nullable Double budgetWindowSeconds,
         @Nullable String order,
         @Nullable String place,
         @Doc("lets a quota or limit fall below what the queue's jobs use now")
@@ -41,4 +42,7 @@ public record QueueChange(
         @Doc("settings not to take from the queues above, such as `max-time,idle-gpus`; or `none`")
                 @Nullable String noInherit,
         @Doc("nodes that it gets back from other queues at once, such as `n[03-04]`; or `none`")
-                @Nullable String owns) {}
+                @Nullable String owns,
+        @Doc("of each user for each window; 0 with a window of 0 for no budget")
+                @Nullable Double budgetPerUserGpuSeconds,
+        @Nullable Double budgetPerUserWindowSeconds) {}

@@ -34,8 +34,8 @@ final class AdmissionCheck implements Check {
                 JobQueues.rules(
                         spec,
                         queue ->
-                                QueueAdmission.of(queue, state.queues()::get)
-                                        .at(state.featureLevel()));
+                                QueueAdmission.of(
+                                        queue, state.queues()::get, state.featureLevel()));
         boolean enters =
                 event instanceof Event.JobSubmitted
                         || event instanceof Event.QueueOfJobChanged

@@ -25,6 +25,7 @@ public interface Check {
                 new PlacementCheck(),
                 new HardwareCheck(),
                 new AdmissionCheck(),
+                new SubtreeCheck(),
                 new GuaranteeCheck(),
                 new ShareCheck(),
                 new OwnerCheck(),

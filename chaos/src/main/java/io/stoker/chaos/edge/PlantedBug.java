@@ -297,6 +297,11 @@ public enum PlantedBug {
             "a queue accepts a user who is not its member",
             "admission-ignored",
             gives("control.decide.QueueChecks", "notMember", "hasMember", 1)),
+    SUBTREE_NOT_COUNTED(
+            1,
+            "a queue does not count what the queues below it hold",
+            "subtree-ignored",
+            gives("scheduler.running.Tenant", "above", "size", 1)),
     WORKERS_SHARE_A_NODE(
             3,
             "a gang with onePerNode is placed like any other",

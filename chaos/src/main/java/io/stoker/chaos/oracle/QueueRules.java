@@ -5,8 +5,12 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.policy.PolicySpec;
+import io.stoker.model.queue.GpuBudget;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.queue.QueuePath;
+import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.queue.QueueTiers;
 import io.stoker.scheduler.cost.LimitReached.Kind;
@@ -48,7 +52,7 @@ public record QueueRules(Capacity cluster) {
 
     private long held(QueueSpec queue, Kind kind) {
         return cluster.holders().stream()
-                .filter(one -> JobQueues.of(one.job().spec()).contains(queue.name()))
+                .filter(one -> counts(queue, one.job().spec()))
                 .map(Worker::allocation)
                 .mapToLong(place ->
                         switch (kind) {
@@ -70,11 +74,21 @@ public record QueueRules(Capacity cluster) {
     }
 
     private Stream<QueueSpec> queues(JobSpec job) {
-        return JobQueues.of(job).stream().map(cluster.state().queues()::get);
+        return JobQueues.of(job).stream().flatMap(this::binding);
+    }
+
+    private Stream<QueueSpec> binding(String queue) {
+        return QueuePath.binding(queue, cluster.state().featureLevel()).stream()
+                .map(cluster.state().queues()::get)
+                .filter(Objects::nonNull);
+    }
+
+    private boolean counts(QueueSpec queue, JobSpec job) {
+        return queues(job).anyMatch(one -> one.name().equals(queue.name()));
     }
 
     private boolean withinLimits(QueueSpec queue, JobSpec job, int jobs, long gpuMilli) {
-        Predicate<JobSpec> ofQueue = other -> JobQueues.of(other).contains(queue.name());
+        Predicate<JobSpec> ofQueue = other -> counts(queue, other);
         Predicate<JobSpec> ofUser = ofQueue.and(other -> other.user().equals(job.user()));
         return withinGpuLimits(queue, job, gpuMilli)
                 && within(count(ofQueue) + jobs, queue.maxJobsRunning())
@@ -82,7 +96,7 @@ public record QueueRules(Capacity cluster) {
     }
 
     private boolean withinGpuLimits(QueueSpec queue, JobSpec job, long gpuMilli) {
-        Predicate<JobSpec> ofQueue = other -> JobQueues.of(other).contains(queue.name());
+        Predicate<JobSpec> ofQueue = other -> counts(queue, other);
         Predicate<JobSpec> ofUser = ofQueue.and(other -> other.user().equals(job.user()));
         return within(cluster.held(ofQueue) + gpuMilli, queue.maxGpuMilli())
                 && within(cluster.held(ofUser) + gpuMilli, queue.maxGpuMilliPerUser());
@@ -107,15 +121,19 @@ public record QueueRules(Capacity cluster) {
     }
 
     boolean hasBudget(JobSpec job) {
-        return queue(job).hasBudget() || queue(job).limits().hasBudget();
+        return binding(job.queue()).anyMatch(QueueSettings::hasBudget);
     }
 
     /// Judges only a queue that has spent nothing in this window, and at the highest price.
     public boolean budgetSurelyAllows(Job job) {
-        QueueSpec queue = queue(job.spec());
+        return binding(job.spec().queue()).allMatch(queue -> budgetSurelyAllows(job, queue));
+    }
+
+    private boolean budgetSurelyAllows(Job job, QueueSpec queue) {
         boolean allows =
-                !queue.hasBudget()
-                        || gpuMillis(job, queue.budgetWindowMillis()) < queue.budgetGpuMillis();
+                GpuBudget.of(queue, job.spec().user()).stream()
+                        .allMatch(budget ->
+                                gpuMillis(job, queue, budget.window()) < budget.gpuMillis());
         if (queue.limits().hasBudget()) {
             double price =
                     cluster.state().prices().rates().stream()
@@ -125,19 +143,19 @@ public record QueueRules(Capacity cluster) {
                             .max(Comparator.naturalOrder())
                             .orElse(Double.POSITIVE_INFINITY);
             allows &=
-                    gpuMillis(job, queue.limits().budgetWindowMillis()) / HOUR * price * 1e6
+                    gpuMillis(job, queue, queue.limits().budgetWindowMillis()) / HOUR * price * 1e6
                             < queue.limits().budgetMicroDollars();
         }
         return allows;
     }
 
-    private double gpuMillis(Job job, long windowMillis) {
-        long startAt = cluster.now() / windowMillis * windowMillis;
+    private double gpuMillis(Job job, QueueSpec queue, long window) {
+        long startAt = BudgetWindow.start(window, cluster.now());
         List<Job> jobs = new ArrayList<>();
         cluster.state().jobs().forEach(jobs::add);
         boolean spent =
                 jobs.stream()
-                        .filter(other -> other.spec().queue().equals(job.spec().queue()))
+                        .filter(other -> QueuePath.isWithin(other.spec().queue(), queue.name()))
                         .flatMap(other -> other.attempts().stream())
                         .anyMatch(attempt ->
                                 attempt.live()
@@ -147,7 +165,8 @@ public record QueueRules(Capacity cluster) {
                 ? Double.POSITIVE_INFINITY
                 : job.spec().gpuMilliOf(job.spec().places())
                         / 1_000.0
-                        * (Math.min(cluster.endAt(job), startAt + windowMillis) - cluster.now());
+                        * (Math.min(cluster.endAt(job), BudgetWindow.end(window, startAt))
+                                - cluster.now());
     }
 
     /// {@return whether the order is one that [#precedes] knows}
@@ -208,10 +227,6 @@ public record QueueRules(Capacity cluster) {
                 .mapToLong(Job::id)
                 .distinct()
                 .count();
-    }
-
-    private QueueSpec queue(JobSpec job) {
-        return Objects.requireNonNull(cluster.state().queues().get(job.queue()));
     }
 
     private static boolean within(long amount, long limit) {

@@ -118,7 +118,7 @@ final class ClusterDraw {
                                 "maxJobs: 3",
                                 "maxJobsPerUser: 2"));
         if (draw.uses(Feature.BUDGETS, 0.4)) {
-            lines.add("    " + draw.oneOf("budget: 10", "budgetDollars: 35"));
+            lines.add("    " + draw.oneOf("budget: 10", "budgetDollars: 35", "budgetPerUser: 6"));
             lines.add("    budgetWindow: 1h");
             lines.add("    budgetMode: soft");
         }

@@ -1,5 +1,6 @@
 package io.stoker.chaos.script;
 
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.policy.PolicySettings;
 import io.stoker.model.pool.PoolSettings;
 import io.stoker.model.queue.InheritedSetting;
@@ -29,7 +30,10 @@ record SettingDraw(Choices draw) {
 
     private Step step(int at, String resource, SettingTable<?> table) {
         SettingRow row = draw.oneOf(table.rows().stream().filter(SettingDraw::isDrawn).toList());
-        String window = row.windowKey().isEmpty() ? "" : " " + row.windowKey() + "=3600000";
+        String window =
+                row.windowKey().isEmpty()
+                        ? ""
+                        : " " + row.windowKey() + "=" + draw.oneOf(3_600_000L, BudgetWindow.MONTH);
         return new Step(
                 at, "set %s 300 %s=%s%s".formatted(resource, row.key(), value(row), window));
     }
@@ -51,7 +55,7 @@ record SettingDraw(Choices draw) {
             case GPUS, CORES, NETWORK -> 1_000 * few;
             case GPU_TIME -> 3_600_000 * few;
             case DOLLARS -> 5_000_000 * few;
-            case DURATION -> 120_000 * few;
+            case DURATION, WINDOW -> 120_000 * few;
             case MEMORY -> 8_192 * few;
             case PRIORITY -> 100 * few;
             case MEMBERS -> "u" + few;

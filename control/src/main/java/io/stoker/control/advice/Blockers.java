@@ -8,6 +8,7 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.explain.Obstacles;
 import io.stoker.scheduler.job.PendingJob;
@@ -38,6 +39,10 @@ final class Blockers {
             case PendingReason.QueueQuota no -> running(gang -> inQueue(gang, no.queue()));
             case PendingReason.BudgetExhausted no -> running(gang -> inQueue(gang, no.queue()));
             case LimitReached.Budget no -> running(gang -> inQueue(gang, no.queue()));
+            case LimitReached.UserBudget no ->
+                    running(gang ->
+                            inQueue(gang, no.queue())
+                                    && gang.job().spec().user().equals(no.user()));
             case LimitReached.Amount no -> running(gang -> inQueue(gang, no.queue()));
             case PendingReason.UserLimit no ->
                     running(gang ->
@@ -93,8 +98,8 @@ final class Blockers {
 
     /// {@return whether the gang's job is in a queue or in one below it}
     private static boolean inQueue(RunningGang gang, String queue) {
-        String own = gang.job().spec().queue();
-        return JobQueues.of(gang.job().spec()).contains(queue) || own.startsWith(queue + "/");
+        return JobQueues.of(gang.job().spec()).stream()
+                .anyMatch(own -> QueuePath.isWithin(own, queue));
     }
 
     private List<Advice.Blocker> running(Predicate<RunningGang> stands) {

@@ -3,6 +3,7 @@ package io.stoker.control.advice;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
 import io.stoker.model.cost.QueueLimits;
+import io.stoker.model.cost.QueueLimitsBuilder;
 import io.stoker.model.event.Event;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.power.PowerBudget;
@@ -57,6 +58,21 @@ record Relief(String change, Runnable make, Runnable undo) {
                                                     no.maxGpuMilli(),
                                                     no.gpuMilli() + no.wantedGpuMilli()),
                                             (int) raised(no.maxJobs(), no.jobs() + 1)));
+            case PendingReason.QueueQuota no -> {
+                long quota = no.quotaGpuMilli() + no.wantedGpuMilli() - no.availableGpuMilli();
+                yield queue(
+                        fork,
+                        no.queue(),
+                        "a quota of %s GPUs".formatted(ReasonText.decimal(quota)),
+                        spec -> spec.withQuota(quota));
+            }
+            case PendingReason.PowerBudget no -> Optional.of(power(fork, no));
+            default -> ofBudgetOrAmount(fork, reason);
+        };
+    }
+
+    private static Optional<Relief> ofBudgetOrAmount(ClusterState fork, PendingReason reason) {
+        return switch (reason) {
             case PendingReason.BudgetExhausted no -> {
                 long wanted =
                         no.spentGpuMillis() + no.committedGpuMillis() + no.wantedGpuMillis() + 1;
@@ -65,6 +81,22 @@ record Relief(String change, Runnable make, Runnable undo) {
                         no.queue(),
                         "a budget of %d GPU-hours".formatted(Math.ceilDiv(wanted, 3_600_000L)),
                         spec -> spec.withBudget(wanted, spec.budgetWindowMillis()));
+            }
+            case LimitReached.UserBudget(String _, PendingReason.BudgetExhausted no) -> {
+                long wanted =
+                        no.spentGpuMillis() + no.committedGpuMillis() + no.wantedGpuMillis() + 1;
+                yield queue(
+                        fork,
+                        no.queue(),
+                        "a budget per user of %d GPU-hours"
+                                .formatted(Math.ceilDiv(wanted, 3_600_000L)),
+                        spec ->
+                                spec.toBuilder()
+                                        .limits(
+                                                QueueLimitsBuilder.builder(spec.limits())
+                                                        .userBudgetGpuMillis(wanted)
+                                                        .build())
+                                        .build());
             }
             case LimitReached.Budget no -> {
                 long dollars = (no.spent() + no.committed() + no.wanted()) / 1_000_000 + 1;
@@ -93,15 +125,6 @@ record Relief(String change, Runnable make, Runnable undo) {
                                         .limits(no.kind().withMax(spec.limits(), max))
                                         .build());
             }
-            case PendingReason.QueueQuota no -> {
-                long quota = no.quotaGpuMilli() + no.wantedGpuMilli() - no.availableGpuMilli();
-                yield queue(
-                        fork,
-                        no.queue(),
-                        "a quota of %s GPUs".formatted(ReasonText.decimal(quota)),
-                        spec -> spec.withQuota(quota));
-            }
-            case PendingReason.PowerBudget no -> Optional.of(power(fork, no));
             default -> Optional.empty();
         };
     }

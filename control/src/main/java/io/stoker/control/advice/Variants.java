@@ -48,10 +48,7 @@ final class Variants {
         workers(spec, changes);
         fewerGpus(spec, changes);
         host(spec, changes);
-        boolean budget =
-                Optional.ofNullable(state.queues().get(spec.queue()))
-                        .filter(queue -> queue.hasBudget() || queue.limits().hasBudget())
-                        .isPresent();
+        boolean budget = state.scheduling().running().tenants().hasBudget(spec.queue());
         if (!state.policy().backfill().equals("none")
                 || !state.reservations().isEmpty()
                 || budget) {

@@ -156,7 +156,9 @@ public final class JobAdmission {
                         .map(why -> "a run would be refused now: " + why.message())
                         .ifPresent(warnings::add);
             }
-            warnings.addAll(QueueChecks.warnings(state, job, command instanceof ServiceCommand));
+            warnings.addAll(
+                    QueueChecks.warnings(
+                            state, job, command instanceof ServiceCommand, command.at()));
             NodeSizing sized = sized(state, job);
             Optional.of(sized.warning()).filter(text -> !text.isEmpty()).ifPresent(warnings::add);
             AllowedNodes.unsupported(state, job).ifPresent(warnings::add);

@@ -6,19 +6,31 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.command.Rejection.NotAdmitted.Rule;
+import io.stoker.model.cost.BudgetWindow;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.policy.PriorityClass;
+import io.stoker.model.queue.GpuBudget;
+import io.stoker.model.queue.InheritedSetting;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueueAdmission;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.reason.ReasonText;
 import io.stoker.scheduler.running.Tenants;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /// The entries of [JobAdmission] for users and [QueueAdmission]. Skipped schedule runs store these
 /// texts, so rewording one needs a feature level.
 final class QueueChecks {
+
+    private static final int WARN_PERCENT = 80;
 
     private QueueChecks() {}
 
@@ -27,7 +39,7 @@ final class QueueChecks {
     }
 
     private static QueueAdmission rules(ClusterState state, String queue) {
-        return QueueAdmission.of(queue, state.queues()::get).at(state.featureLevel());
+        return QueueAdmission.of(queue, state.queues()::get, state.featureLevel());
     }
 
     static Optional<Rejection> disabledUser(ClusterState state, JobSpec job) {
@@ -61,8 +73,16 @@ final class QueueChecks {
                         Rule.MAX_PRIORITY,
                         "priority: expected at most %s in queue %s, found %s; lower it",
                         priorityText(maximum),
-                        job.queue(),
+                        binding(state, InheritedSetting.MAX_PRIORITY, job.queue()),
                         priorityText(job.priority()));
+    }
+
+    /// {@return the queue to name for a maximum that holds in this one}
+    private static String binding(ClusterState state, InheritedSetting maximum, String queue) {
+        return maximum.binding(queue, state.queues()::get)
+                .filter(_ -> state.has(ClusterFeature.NESTED_LIMITS))
+                .map(QueueSpec::name)
+                .orElse(queue);
     }
 
     private static String priorityText(int priority) {
@@ -84,14 +104,43 @@ final class QueueChecks {
                         JobQueues.of(job).stream()
                                 .filter(queue -> rules(state, queue).maxTimeMillis() == maximum)
                                 .findFirst()
+                                .map(queue -> binding(state, InheritedSetting.MAX_TIME, queue))
                                 .orElse(job.queue()),
                         TimeRules.limitText(limit));
     }
 
     /// {@return how many more jobs of this queue and user may wait}
     static long waitingRoom(ClusterState state, JobSpec job) {
-        int maximum = rules(state, job).maxWaitingPerUser();
-        return maximum == 0 ? Long.MAX_VALUE : maximum - state.waiting().beside(job);
+        return tightest(state, job).map(Waiting::room).orElse(Long.MAX_VALUE);
+    }
+
+    private record Waiting(String queue, int maximum, long found) {
+        long room() {
+            return maximum - found;
+        }
+    }
+
+    /// {@return the maximum of waiting jobs that leaves the job's user the least room}
+    private static Optional<Waiting> tightest(ClusterState state, JobSpec job) {
+        int lowest = rules(state, job.queue()).maxWaitingPerUser();
+        if (lowest == 0) {
+            return Optional.empty();
+        }
+        if (!state.has(ClusterFeature.NESTED_LIMITS)) {
+            return Optional.of(new Waiting(job.queue(), lowest, state.waiting().beside(job)));
+        }
+        Function<String, List<QueueSpec>> sources =
+                queue -> InheritedSetting.MAX_WAITING_PER_USER.sources(queue, state.queues()::get);
+        return sources.apply(job.queue()).stream()
+                .map(top ->
+                        new Waiting(
+                                top.name(),
+                                top.admission().maxWaitingPerUser(),
+                                state.waiting()
+                                        .of(
+                                                job.user(),
+                                                queue -> sources.apply(queue).contains(top))))
+                .min(Comparator.comparingLong(Waiting::room));
     }
 
     static int taskCount(JobSpec job) {
@@ -103,28 +152,30 @@ final class QueueChecks {
     }
 
     static Optional<Rejection> tooManyWaiting(ClusterState state, JobSpec job, long added) {
-        return added <= waitingRoom(state, job)
-                ? Optional.empty()
-                : Optional.of(
+        return tightest(state, job)
+                .filter(one -> added > one.room())
+                .map(one ->
                         new Rejection.ShareExceeded(
                                 "queue: expected at most %d waiting jobs of %s in %s, found %d and %d new; wait until some start, or cancel some"
                                         .formatted(
-                                                rules(state, job).maxWaitingPerUser(),
+                                                one.maximum(),
                                                 job.user(),
-                                                job.queue(),
-                                                state.waiting().beside(job),
+                                                one.queue(),
+                                                one.found(),
                                                 added)));
     }
 
     /// {@return what the queue does to an accepted job that its submitter may not expect}
-    static List<String> warnings(ClusterState state, JobSpec job, boolean service) {
+    static List<String> warnings(ClusterState state, JobSpec job, boolean service, long now) {
         var warnings = new ArrayList<String>();
         QueueAdmission rules = rules(state, job);
 
         if (service && rules.maxTimeMillis() > 0 && job.time().limitMillis() == 0) {
             warnings.add(
                     "each replica is stopped and replaced after %s, the maximum time of queue %s"
-                            .formatted(TimeRules.limitText(rules.maxTimeMillis()), job.queue()));
+                            .formatted(
+                                    TimeRules.limitText(rules.maxTimeMillis()),
+                                    binding(state, InheritedSetting.MAX_TIME, job.queue())));
         }
         if (rules.maxGraceMillis() > 0 && job.stop().graceMillis() > rules.maxGraceMillis()) {
             warnings.add(
@@ -132,30 +183,76 @@ final class QueueChecks {
                             .formatted(
                                     TimeRules.limitText(job.stop().graceMillis()),
                                     TimeRules.limitText(rules.maxGraceMillis()),
-                                    job.queue()));
+                                    binding(state, InheritedSetting.MAX_GRACE, job.queue())));
         }
         long gpuMilli =
                 job.elastic().active() ? job.gpuMilliOf(job.leastWorkers()) : job.totalGpuMilli();
-        for (String name : JobQueues.of(job)) {
-            if (state.queues().get(name) instanceof QueueSpec queue
-                    && LongStream.of(queue.maxGpuMilli(), queue.maxGpuMilliPerUser())
-                            .anyMatch(limit -> limit > 0 && gpuMilli > limit)) {
+        Tenants tenants = state.scheduling().running().tenants();
+        for (QueueSpec queue : tenants.tree().limiting(job)) {
+            if (LongStream.of(queue.maxGpuMilli(), queue.maxGpuMilliPerUser())
+                    .anyMatch(limit -> limit > 0 && gpuMilli > limit)) {
                 warnings.add(
                         "the job needs more GPUs than queue %s allows, and waits until an operator raises that limit"
-                                .formatted(name));
+                                .formatted(queue.name()));
             }
         }
         neverAdmitted(state, job).ifPresent(warnings::add);
         long runMillis = rules.withDefaults(job).time().longestMillis();
-        if (state.queues().get(job.queue()) instanceof QueueSpec queue
-                && queue.hasBudget()
-                && gpuMilli / 1_000.0 * Math.min(runMillis, queue.budgetWindowMillis())
-                        > queue.budgetGpuMillis()) {
-            warnings.add(
-                    "a run of %s needs more than the whole budget of queue %s, so it starts only near the end of a window; shorten time.limit"
-                            .formatted(TimeRules.limitText(runMillis), job.queue()));
+        for (GpuBudget budget : tenants.gpuBudgets(job)) {
+            if (gpuMilli
+                            / 1_000.0
+                            * Math.min(runMillis, BudgetWindow.longestMillis(budget.window()))
+                    > budget.gpuMillis()) {
+                warnings.add(
+                        "a run of %s needs more than %s, so it starts only near the end of a window; shorten time.limit"
+                                .formatted(
+                                        TimeRules.limitText(runMillis),
+                                        budget.title().replaceFirst("the", "the whole")));
+            }
+        }
+        warnings.addAll(nearlySpent(tenants, job, now));
+        return warnings;
+    }
+
+    /// {@return a warning for each of the job's budgets of which [#WARN_PERCENT] is spent}
+    private static List<String> nearlySpent(Tenants tenants, JobSpec job, long now) {
+        var warnings = new ArrayList<String>();
+        for (GpuBudget budget : tenants.gpuBudgets(job)) {
+            nearlySpent(
+                            budget.title(),
+                            tenants.spentGpuMillis(budget, now),
+                            budget.gpuMillis(),
+                            millis -> ReasonText.hours(millis) + " GPU-hours",
+                            budget.windowEnd(now))
+                    .ifPresent(warnings::add);
+        }
+        for (QueueSpec queue : tenants.tree().limiting(job.queue())) {
+            if (queue.limits().hasBudget()) {
+                nearlySpent(
+                                "the budget of queue " + queue.name(),
+                                tenants.use(queue.name()).spentMicroDollars(now),
+                                queue.limits().budgetMicroDollars(),
+                                micros -> String.format(Locale.ROOT, "$%.2f", micros / 1e6),
+                                queue.limits().windowEnd(now))
+                        .ifPresent(warnings::add);
+            }
         }
         return warnings;
+    }
+
+    private static Optional<String> nearlySpent(
+            String title, long spent, long total, LongFunction<String> amount, long resetsAt) {
+        long percent = (long) (100.0 * spent / total);
+        return percent < WARN_PERCENT
+                ? Optional.empty()
+                : Optional.of(
+                        "%d %% of %s is spent, %s of %s; it resets at %s"
+                                .formatted(
+                                        percent,
+                                        title,
+                                        amount.apply(spent),
+                                        amount.apply(total),
+                                        Instant.ofEpochMilli(resetsAt)));
     }
 
     /// {@return the warning for a job that quotas or its queue's amounts would refuse on an idle

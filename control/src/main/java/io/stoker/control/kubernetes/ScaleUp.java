@@ -4,7 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.JobSpec;
 import io.stoker.model.pending.PendingReason;
-import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.scheduler.placement.TooFewNodes;
 import io.stoker.scheduler.reservation.SelectedNodesBusy;
 import io.stoker.scheduler.running.Held;
@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Which gangs ask an autoscaler for nodes: those that lack room, up to the limits of their queue.
 ///
@@ -52,22 +53,24 @@ public final class ScaleUp<G> {
         withdraw(gang);
         JobSpec spec = job.spec();
         Tenants tenants = state.scheduling().running().tenants();
-        QueueSpec queue = tenants.spec(spec.queue());
+
         granted.put(gang, spec);
         count(spec, 1);
         boolean allowed =
                 job.heldBy().isEmpty()
                         && !state.queuePaused(spec.queue())
-                        && within(
-                                List.of(spec.queue()),
-                                tenants.held(spec.queue()),
-                                queue.maxJobsRunning(),
-                                queue.maxGpuMilli())
-                        && within(
-                                List.of(spec.queue(), spec.user()),
-                                tenants.held(spec.queue(), spec.user()),
-                                queue.maxJobsPerUser(),
-                                queue.maxGpuMilliPerUser());
+                        && tenants.tree().limiting(spec.queue()).stream()
+                                .allMatch(queue ->
+                                        within(
+                                                        List.of(queue.name()),
+                                                        tenants.counted(queue.name()),
+                                                        queue.maxJobsRunning(),
+                                                        queue.maxGpuMilli())
+                                                && within(
+                                                        List.of(queue.name(), spec.user()),
+                                                        tenants.held(queue.name(), spec.user()),
+                                                        queue.maxJobsPerUser(),
+                                                        queue.maxGpuMilliPerUser()));
         if (!allowed) {
             withdraw(gang);
         }
@@ -87,7 +90,10 @@ public final class ScaleUp<G> {
     }
 
     private void count(JobSpec job, int sign) {
-        for (List<String> key : List.of(List.of(job.queue()), List.of(job.queue(), job.user()))) {
+        for (List<String> key :
+                QueuePath.upward(job.queue()).stream()
+                        .flatMap(queue -> Stream.of(List.of(queue), List.of(queue, job.user())))
+                        .toList()) {
             totals.merge(
                     key,
                     new Total(sign, sign * job.totalGpuMilli()),

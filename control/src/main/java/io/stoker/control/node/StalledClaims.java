@@ -115,7 +115,8 @@ public final class StalledClaims {
         }
         List<RunningGang> own =
                 running.stopping().stream()
-                        .filter(gang -> gang.job().spec().queue().equals(job.spec().queue()))
+                        .filter(gang ->
+                                running.tenants().tree().shareLimits(gang.job().spec(), job.spec()))
                         .toList();
         return own.isEmpty() || !own.stream().allMatch(gang -> gang.isOverdue(now))
                 ? Optional.empty()

@@ -8,8 +8,10 @@ import io.stoker.model.command.Rejection;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.queue.InheritedSetting;
 import io.stoker.model.queue.QueueAdmission;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.scheduler.running.Held;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Optional;
 
@@ -38,13 +40,13 @@ record QueueMerge(ClusterState state, ChangeSettings change) {
         long defaultMillis = change.number(DEFAULT_TIME, known.admission().defaultTimeMillis());
         long maxMillis =
                 change.number("admission.maxTimeSeconds", known.admission().maxTimeMillis());
-        int slash = known.name().lastIndexOf('/');
+        String parent = QueuePath.parent(known.name());
         if (maxMillis == 0
-                && slash > 0
+                && !parent.isEmpty()
                 && change.values().containsKey(DEFAULT_TIME)
                 && inheritsMaxTime(known)) {
             maxMillis =
-                    QueueAdmission.of(known.name().substring(0, slash), state.queues()::get)
+                    QueueAdmission.of(parent, state.queues()::get, state.featureLevel())
                             .maxTimeMillis();
         }
         if (maxMillis == 0 || defaultMillis <= maxMillis) {
@@ -80,13 +82,14 @@ record QueueMerge(ClusterState state, ChangeSettings change) {
         if (wanted.quotaGpuMilli() < usedQuota && !removed) {
             return tooLow("quotaGpuMilli", usedQuota, wanted.quotaGpuMilli());
         }
-        return limit("maxGpuMilli", known.maxGpuMilli(), wanted.maxGpuMilli(), own.gpuMilli())
+        Held all = tenants.use(known.name()).charged();
+        return limit("maxGpuMilli", known.maxGpuMilli(), wanted.maxGpuMilli(), all.gpuMilli())
                 .or(() ->
                         limit(
                                 "maxJobsRunning",
                                 known.maxJobsRunning(),
                                 wanted.maxJobsRunning(),
-                                own.jobs()));
+                                all.jobs()));
     }
 
     /// 0 stands for no limit.

@@ -558,6 +558,7 @@ public final class ClusterState {
     void setFeatureLevel(int level) {
         featureLevel = level;
         configure(free);
+        scheduling.setNestedLimits(ClusterFeature.NESTED_LIMITS.isOn(level));
     }
 
     EmptyCluster newEmptyCluster() {

@@ -5,16 +5,25 @@ import io.stoker.model.image.JobImage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// How many jobs each user has waiting in each queue. Counted only while a queue limits that.
 public final class WaitingCounts {
 
-    private final Map<String, Long> counts = new TreeMap<>();
+    private final TreeMap<String, Long> counts = new TreeMap<>();
     private boolean needed;
 
     /// {@return the waiting jobs that have this job's queue and user}
     public long beside(JobSpec job) {
         return counts.getOrDefault(key(job), 0L);
+    }
+
+    /// {@return a user's waiting jobs in the queues that pass a test}
+    public long of(String user, Predicate<String> queues) {
+        return counts.subMap(user + '\n', user + (char) ('\n' + 1)).entrySet().stream()
+                .filter(one -> queues.test(one.getKey().substring(user.length() + 1)))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     /// {@return [JobImage#waitingCount()], without the cost of an image}
@@ -45,6 +54,6 @@ public final class WaitingCounts {
     }
 
     private static String key(JobSpec job) {
-        return job.queue() + "\n" + job.user();
+        return job.user() + "\n" + job.queue();
     }
 }

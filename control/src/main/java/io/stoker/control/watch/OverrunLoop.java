@@ -16,12 +16,16 @@ import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.event.Event;
 import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.feature.NoRequeue;
+import io.stoker.model.queue.GpuBudget;
+import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.QueueUse;
-import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.running.RunningJobs;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -65,6 +69,10 @@ public final class OverrunLoop implements Loop {
                 Event.QueueChanged.class,
                 (_, e, state, actions) -> watch(e.queue(), state, actions));
         on.event(
+                Event.FeatureLevelRaised.class,
+                (_, _, state, actions) ->
+                        state.queues().values().forEach(queue -> watch(queue, state, actions)));
+        on.event(
                 Event.GangPlaced.class, (_, e, state, actions) -> watch(e.epoch(), state, actions));
         on.event(Event.GangGrown.class, (_, e, state, actions) -> watch(e.epoch(), state, actions));
     }
@@ -79,10 +87,10 @@ public final class OverrunLoop implements Loop {
     }
 
     private void watch(QueueSpec queue, ClusterState state, Actions actions) {
-        if (queue.hasBudget() || queue.limits().hasBudget()) {
+        if (QueueSettings.hasBudget(queue)) {
             state.scheduling()
                     .running()
-                    .ofQueue(queue.name())
+                    .chargedTo(queue.name(), "")
                     .forEach(gang -> watch(gang.epoch(), state, actions));
         }
     }
@@ -106,7 +114,8 @@ public final class OverrunLoop implements Loop {
                         gang.live()
                                 && gang.job().spec().time().limitMillis() == 0
                                 && (hasEstimate(gang)
-                                        || queueOf(gang, state).limits().hardBudget()));
+                                        || limiting(gang, state).stream()
+                                                .anyMatch(queue -> queue.limits().hardBudget())));
     }
 
     /// {@return the end that its start, or its last growth, was judged by; without an estimate, its
@@ -117,14 +126,14 @@ public final class OverrunLoop implements Loop {
 
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
-        Map<String, Double> leftByQueue = new TreeMap<>();
+        Map<String, Double> leftByBudget = new TreeMap<>();
         while (!due.isEmpty() && due.getFirst().at() <= now) {
             watched(due.removeFirst().epoch(), state)
                     .ifPresent(gang -> {
                         if (hasEstimate(gang)) {
                             judgeReservations(now, gang, state, actions);
                         }
-                        judgeBudget(now, gang, state, leftByQueue, actions);
+                        judgeBudgets(now, gang, state, leftByBudget, actions);
                     });
         }
         if (!due.isEmpty()) {
@@ -132,76 +141,92 @@ public final class OverrunLoop implements Loop {
         }
     }
 
-    private void judgeBudget(
+    private void judgeBudgets(
             long now,
             RunningGang gang,
             ClusterState state,
-            Map<String, Double> leftByQueue,
+            Map<String, Double> leftByBudget,
             Actions actions) {
-        QueueSpec queue = queueOf(gang, state);
-        if (gang.heldGpuMilli() == 0 || !queue.hasBudget() && !queue.limits().hasBudget()) {
+        if (gang.heldGpuMilli() == 0) {
             return;
         }
-        double leftMillis =
-                leftByQueue.computeIfAbsent(queue.name(), _ -> budgetLeftMillis(now, queue, state));
-        if (leftMillis > 0) {
-            // On whole minutes, so that checks that began at different times merge.
-            long regular = now - now % BUDGET_CHECK_MILLIS + BUDGET_CHECK_MILLIS;
-            lookAt(Math.min(regular, now + (long) Math.ceil(leftMillis)), gang, actions);
-        } else {
-            requeue(
-                    now,
-                    gang,
-                    "the budget of queue %s is spent".formatted(queue.name()),
-                    state,
-                    actions);
-        }
-    }
-
-    /// {@return how long the budget lasts, up to the next check} A hard budget keeps what it set
-    /// aside for jobs that declared their run time.
-    private static double budgetLeftMillis(long now, QueueSpec queue, ClusterState state) {
-        Tenants tenants = state.scheduling().running().tenants();
-        QueueUse use = tenants.use(queue.name());
-        QueueLimits limits = queue.limits();
-        double held = tenants.held(queue.name()).gpuMilli();
-        double undeclared = held;
-        double gpuMillis =
-                queue.hasBudget() ? queue.budgetGpuMillis() - use.spentGpuMillis(now) : 0;
-        double dollars =
-                limits.hasBudget() ? limits.budgetMicroDollars() - use.spentMicroDollars(now) : 0;
-        for (RunningGang gang : state.scheduling().running().ofQueue(queue.name())) {
-            long end = declaredEnd(now, gang);
-            if (limits.hardBudget() && end > now) {
-                undeclared -= gang.heldGpuMilli();
-                // One less than the scheduler sets aside, so that it does not start the stopped job
-                // again.
-                if (queue.hasBudget()) {
-                    gpuMillis -=
-                            gang.heldGpuMilli()
-                                            * (Math.min(end, queue.windowEnd(now)) - now)
-                                            / 1_000
-                                    - 1;
-                }
-                if (limits.hasBudget()) {
-                    dollars -=
-                            use.microDollarsBetween(now, Math.min(end, limits.windowEnd(now)))
-                                            / held
-                                            * gang.heldGpuMilli()
-                                    - 1;
-                }
+        // By the budget's title, which is the same for a queue's GPU time and its dollars.
+        var left = new LinkedHashMap<String, Double>();
+        for (QueueSpec queue : limiting(gang, state)) {
+            boolean hard = queue.limits().hardBudget();
+            if (!hard && !hasEstimate(gang)) {
+                continue;
+            }
+            for (GpuBudget budget : GpuBudget.of(queue, gang.job().spec().user())) {
+                left.put(
+                        budget.title(),
+                        leftByBudget.computeIfAbsent(
+                                budget.title(), _ -> gpuTimeLasts(now, budget, hard, state)));
+            }
+            if (queue.limits().hasBudget()) {
+                left.merge(
+                        "the budget of queue " + queue.name(),
+                        leftByBudget.computeIfAbsent(
+                                "dollars of " + queue.name(), _ -> dollarsLast(now, queue, state)),
+                        Math::min);
             }
         }
-        undeclared = Math.max(1, undeclared);
-        double left = BUDGET_CHECK_MILLIS;
-        if (queue.hasBudget()) {
-            left = Math.min(left, gpuMillis * 1_000 / undeclared);
+        left.entrySet().stream()
+                .min(Map.Entry.comparingByValue())
+                .ifPresent(first -> {
+                    if (first.getValue() > 0) {
+                        // On whole minutes, so that checks that began at different times merge.
+                        long regular = now - now % BUDGET_CHECK_MILLIS + BUDGET_CHECK_MILLIS;
+                        lookAt(
+                                Math.min(regular, now + (long) Math.ceil(first.getValue())),
+                                gang,
+                                actions);
+                    } else {
+                        requeue(now, gang, first.getKey() + " is spent", state, actions);
+                    }
+                });
+    }
+
+    /// {@return how long a budget lasts, up to the next check} A hard budget keeps what it set
+    /// aside for jobs that declared their run time.
+    private static double gpuTimeLasts(
+            long now, GpuBudget budget, boolean hard, ClusterState state) {
+        RunningJobs running = state.scheduling().running();
+        double gpuMillis = budget.gpuMillis() - running.tenants().spentGpuMillis(budget, now);
+        long undeclared = 0;
+        for (RunningGang gang : running.chargedTo(budget.queue(), budget.user())) {
+            long end = Math.min(declaredEnd(now, gang), budget.windowEnd(now));
+            if (hard && end > now) {
+                // One less than the scheduler sets aside, so that it does not start the stopped job
+                // again.
+                gpuMillis -= gang.heldGpuMilli() * (end - now) / 1_000 - 1;
+            } else {
+                undeclared += gang.heldGpuMilli();
+            }
         }
-        long cost =
-                limits.hasBudget() ? use.microDollarsBetween(now, now + BUDGET_CHECK_MILLIS) : 0;
+        return Math.min(BUDGET_CHECK_MILLIS, gpuMillis * 1_000 / Math.max(1, undeclared));
+    }
+
+    /// {@return the same for a budget in dollars}
+    private static double dollarsLast(long now, QueueSpec queue, ClusterState state) {
+        QueueUse use = state.scheduling().use(queue.name());
+        QueueLimits limits = queue.limits();
+        double held = use.charged().gpuMilli();
+        double undeclared = held;
+        double dollars = limits.budgetMicroDollars() - use.spentMicroDollars(now);
+        for (RunningGang gang : state.scheduling().running().chargedTo(queue.name(), "")) {
+            long end = Math.min(declaredEnd(now, gang), limits.windowEnd(now));
+            if (limits.hardBudget() && end > now) {
+                undeclared -= gang.heldGpuMilli();
+                dollars -= use.microDollarsBetween(now, end) / held * gang.heldGpuMilli() - 1;
+            }
+        }
+        long cost = use.microDollarsBetween(now, now + BUDGET_CHECK_MILLIS);
         return cost > 0
-                ? Math.min(left, dollars * BUDGET_CHECK_MILLIS / cost * (held / undeclared))
-                : left;
+                ? Math.min(
+                        BUDGET_CHECK_MILLIS,
+                        dollars * BUDGET_CHECK_MILLIS / cost * (held / Math.max(1, undeclared)))
+                : BUDGET_CHECK_MILLIS;
     }
 
     private static long declaredEnd(long now, RunningGang gang) {
@@ -212,8 +237,8 @@ public final class OverrunLoop implements Loop {
         return latest == RunningGang.UNKNOWN_END ? expectedEnd(gang) : latest;
     }
 
-    private static QueueSpec queueOf(RunningGang gang, ClusterState state) {
-        return state.scheduling().running().tenants().spec(gang.job().spec().queue());
+    private static List<QueueSpec> limiting(RunningGang gang, ClusterState state) {
+        return state.scheduling().running().tenants().tree().limiting(gang.job().spec().queue());
     }
 
     private static boolean hasEstimate(RunningGang gang) {

@@ -26,7 +26,8 @@ public final class RequiredFeature {
     public static ClusterFeature of(Command command) {
         // No default and no family: a new command must not compile until it has a feature.
         return switch (command) {
-            case Command.PutQueue c -> QueueSettings.TABLE.feature(c.queue());
+            case Command.PutQueue c -> QueueSettings.feature(c.queue());
+            case ChangeSettings c -> QueueSettings.feature(c.values());
             case Command.SetPolicy c -> PolicySettings.TABLE.feature(c.policy());
             case Command.CreateToken c ->
                     c.token().madeBy().isEmpty()
@@ -47,8 +48,7 @@ public final class RequiredFeature {
                     Command.SubmitWorkflow _,
                     ServiceCommand.PutService _ ->
                     ofJobs(command);
-            case ChangeSettings _,
-                    Command.AmendJob _,
+            case Command.AmendJob _,
                     Command.AnnounceStop _,
                     Command.AvoidNode _,
                     Command.CancelJob _,

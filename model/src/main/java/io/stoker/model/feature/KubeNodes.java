@@ -2,6 +2,7 @@ package io.stoker.model.feature;
 
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.queue.QueuePath;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,10 +27,7 @@ public final class KubeNodes {
 
     /// {@return a queue, its ancestors and [#ALL_QUEUES]: the first that has a template gives it}
     public static List<String> lineage(String queue) {
-        var names = new ArrayList<String>();
-        for (int end = queue.length(); end > 0; end = queue.lastIndexOf('/', end - 1)) {
-            names.add(queue.substring(0, end));
-        }
+        var names = new ArrayList<>(QueuePath.upward(queue));
         names.add(ALL_QUEUES);
         return names;
     }

@@ -14,6 +14,7 @@ import java.util.List;
 ///   thousandths of a GPU
 /// @param spentMicroDollars the cost of what was held in the window of the budget in dollars
 /// @param users by name and realm; empty unless the policy `userShare` is on
+/// @param spenders by name; empty unless the queue has a budget per user
 @RecordBuilder
 public record UsageImage(
         String queue,
@@ -21,7 +22,13 @@ public record UsageImage(
         List<Long> averages,
         long spentGpuMillis,
         long spentMicroDollars,
-        List<OfUser> users) {
+        List<OfUser> users,
+        List<Spender> spenders) {
+
+    /// What one user has spent of the budget per user, in the window that `at` lies in.
+    ///
+    /// @param spent GPU-milliseconds times thousandths of a GPU
+    public record Spender(String user, long at, long spent) {}
 
     /// What one user has used in the queue.
     ///
@@ -36,6 +43,7 @@ public record UsageImage(
     public UsageImage {
         averages = List.copyOf(averages);
         users = List.copyOf(users);
+        spenders = List.copyOf(spenders);
         if (averages.size() != AVERAGES) {
             throw new IllegalArgumentException(
                     "usage.averages: expected %d, found %d".formatted(AVERAGES, averages.size()));

@@ -116,6 +116,8 @@ public enum ClusterFeature {
 
     // Release 0.6.0
     DEFAULT_ENGINE_KEYS(18),
+    NESTED_LIMITS(18),
+    USER_AND_MONTH_BUDGETS(18, "budgets per user or per month"),
     UNCONFIRMED_NAMES(18),
     KEYS_END_WITH_TOKENS(18, "keys that end with their tokens"),
     PRIVATE_VARIABLES(18),

@@ -1,16 +1,20 @@
 package io.stoker.model.queue;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A setting that a queue without its own value takes from the nearest queue above. A queue that
-/// lists it in `noInherit` takes none, and passes none on.
+/// lists it in `noInherit` takes none, and passes none on. A maximum also binds a queue that sets a
+/// higher one.
 public enum InheritedSetting {
     MEMBERS("admission.members", q -> !q.admission().members().isEmpty()),
     NODES("admission.nodeSelector", q -> !q.admission().nodes().isEmpty()),
@@ -48,18 +52,40 @@ public enum InheritedSetting {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// {@return the queue whose value applies: this one, or one above it}
+    /// {@return the nearest queue that sets it: this one, or one above it}
     public Optional<QueueSpec> source(String queue, Function<String, @Nullable QueueSpec> queues) {
-        for (int end = queue.length(); end > 0; end = queue.lastIndexOf('/', end - 1)) {
-            if (queues.apply(queue.substring(0, end)) instanceof QueueSpec spec) {
+        List<QueueSpec> all = sources(queue, queues);
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
+    }
+
+    /// {@return the queue whose value applies: for a maximum, the one with the lowest}
+    public Optional<QueueSpec> binding(String queue, Function<String, @Nullable QueueSpec> queues) {
+        ToLongFunction<QueueAdmission> maximum =
+                switch (this) {
+                    case MAX_PRIORITY -> rules -> rules.maxPriority().orElseThrow();
+                    case MAX_TIME -> QueueAdmission::maxTimeMillis;
+                    case MAX_GRACE -> QueueAdmission::maxGraceMillis;
+                    case MAX_WAITING_PER_USER -> QueueAdmission::maxWaitingPerUser;
+                    default -> _ -> 0;
+                };
+        return sources(queue, queues).stream()
+                .min(Comparator.comparingLong(one -> maximum.applyAsLong(one.admission())));
+    }
+
+    /// {@return all queues that set it for this one, the nearest first}
+    public List<QueueSpec> sources(String queue, Function<String, @Nullable QueueSpec> queues) {
+        var found = new ArrayList<QueueSpec>();
+        for (String name = queue; !name.isEmpty(); name = QueuePath.parent(name)) {
+            if (queues.apply(name) instanceof QueueSpec spec) {
                 if (isSet.test(spec)) {
-                    return Optional.of(spec);
-                } else if (spec.noInherit().contains(this)) {
+                    found.add(spec);
+                }
+                if (spec.noInherit().contains(this)) {
                     break;
                 }
             }
         }
-        return Optional.empty();
+        return found;
     }
 
     /// {@return such as `max-time,idle-gpus`, or `none`}

@@ -10,10 +10,12 @@ import io.stoker.model.access.User;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSelector;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.LongBinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,28 +76,41 @@ public record QueueAdmission(
         QueueSpec.require("priority", priority.orElse(0), -1_000_000, 1_000_000);
     }
 
-    /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
-    /// above, whose quota its jobs use, unless the queue's `noInherit` lists it.
+    /// {@return what is set for a queue} A maximum is the lowest of the queue and those above it.
+    /// Another field that it does not set comes from the nearest queue above. `noInherit` ends
+    /// both.
     public static QueueAdmission of(String queue, Function<String, @Nullable QueueSpec> queues) {
-        QueueAdmission rules = inherited(queue, queues);
-        return queues.apply(queue) instanceof QueueSpec spec && spec.limits().hardBudget()
+        return set(queue, queues, FeatureLevel.NEWEST);
+    }
+
+    /// {@return the rules as they hold at a feature level} Without a bound on the grace period, a
+    /// job could outlast the maximum time by a day.
+    public static QueueAdmission of(
+            String queue, Function<String, @Nullable QueueSpec> queues, int featureLevel) {
+        QueueAdmission rules = set(queue, queues, featureLevel);
+        return ClusterFeature.GRACE_LIMITS.isOn(featureLevel) && rules.maxTimeMillis > 0
                 ? rules.withBoundedGrace()
                 : rules;
     }
 
-    private static QueueAdmission inherited(
-            String queue, Function<String, @Nullable QueueSpec> queues) {
-        QueueSpec spec = queues.apply(queue);
-        QueueAdmission own = spec == null ? OPEN : spec.admission();
-        int slash = queue.lastIndexOf('/');
-        if (slash < 0) {
-            return own;
+    private static QueueAdmission set(
+            String queue, Function<String, @Nullable QueueSpec> queues, int featureLevel) {
+        boolean nested = queue.contains("/") && ClusterFeature.NESTED_LIMITS.isOn(featureLevel);
+        QueueAdmission rules = OPEN;
+        boolean hardBudget = false;
+        for (String name : QueuePath.upward(queue).reversed()) {
+            if (queues.apply(name) instanceof QueueSpec spec) {
+                rules =
+                        spec.admission()
+                                .below(
+                                        spec.noInherit().isEmpty()
+                                                ? rules
+                                                : rules.without(spec.noInherit()),
+                                        nested);
+                hardBudget |= spec.limits().hardBudget() && (nested || name.equals(queue));
+            }
         }
-        QueueAdmission above = inherited(queue.substring(0, slash), queues);
-        return own.below(
-                spec == null || spec.noInherit().isEmpty()
-                        ? above
-                        : above.without(spec.noInherit()));
+        return hardBudget ? rules.withBoundedGrace() : rules;
     }
 
     private QueueAdmission without(List<InheritedSetting> settings) {
@@ -119,31 +134,28 @@ public record QueueAdmission(
         return rest.build();
     }
 
-    private QueueAdmission below(QueueAdmission above) {
+    private QueueAdmission below(QueueAdmission above, boolean lowest) {
         if (above.isOpen()) {
             return this;
         }
-        long maxTime = either(maxTimeMillis, above.maxTimeMillis);
+        LongBinaryOperator maximum = lowest ? QueueAdmission::lower : QueueAdmission::either;
+        long maxTime = maximum.applyAsLong(maxTimeMillis, above.maxTimeMillis);
         long defaultTime = either(defaultTimeMillis, above.defaultTimeMillis);
         return new QueueAdmission(
                 members.isEmpty() ? above.members : members,
-                maxPriority.isEmpty() ? above.maxPriority : maxPriority,
+                maxPriority.isEmpty()
+                        ? above.maxPriority
+                        : lowest
+                                ? OptionalInt.of(above.capped(maxPriority.getAsInt()))
+                                : maxPriority,
                 maxTime > 0 ? Math.min(defaultTime, maxTime) : defaultTime,
                 maxTime,
                 either(memoryMibPerGpu, above.memoryMibPerGpu),
                 (int) either(cpuMilliPerGpu, above.cpuMilliPerGpu),
-                (int) either(maxWaitingPerUser, above.maxWaitingPerUser),
-                either(maxGraceMillis, above.maxGraceMillis),
+                (int) maximum.applyAsLong(maxWaitingPerUser, above.maxWaitingPerUser),
+                maximum.applyAsLong(maxGraceMillis, above.maxGraceMillis),
                 nodes.isEmpty() ? above.nodes : nodes,
                 priority.isEmpty() ? above.priority : priority);
-    }
-
-    /// {@return the rules as they hold at a feature level} Without a bound on the grace period, a
-    /// job could outlast the maximum time by a day.
-    public QueueAdmission at(int featureLevel) {
-        return !ClusterFeature.GRACE_LIMITS.isOn(featureLevel) || maxTimeMillis == 0
-                ? this
-                : withBoundedGrace();
     }
 
     private QueueAdmission withBoundedGrace() {

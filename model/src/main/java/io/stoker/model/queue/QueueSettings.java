@@ -13,9 +13,11 @@ import static io.stoker.model.setting.SettingUnit.MEMORY;
 import static io.stoker.model.setting.SettingUnit.NETWORK;
 import static io.stoker.model.setting.SettingUnit.POLICY;
 import static io.stoker.model.setting.SettingUnit.SELECTOR;
+import static io.stoker.model.setting.SettingUnit.WINDOW;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.StopRules;
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.QueueLimitsBuilder;
 import io.stoker.model.level.ClusterFeature;
@@ -26,11 +28,15 @@ import io.stoker.model.setting.SettingUnit;
 import io.stoker.model.text.HostList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /// The settings of a queue. A plan replays jobs that were accepted already, so it leaves out the
 /// rules that act at submission.
 public final class QueueSettings {
     public static final SettingTable<QueueSpec> TABLE = table();
+
+    private static final String USER_BUDGET = "budgetPerUserGpuSeconds";
+    private static final String USER_WINDOW = "budgetPerUserWindowSeconds";
 
     private record Draft(
             QueueSpecBuilder queue, QueueLimitsBuilder limits, QueueAdmissionBuilder admission) {
@@ -67,7 +73,34 @@ public final class QueueSettings {
     }
 
     public static boolean hasBudget(QueueSpec queue) {
-        return queue.hasBudget() || queue.limits().hasBudget();
+        return queue.hasBudget() || queue.limits().hasBudget() || queue.limits().hasUserBudget();
+    }
+
+    /// {@return the longest window of its budgets; 0 without any}
+    public static long longestWindowMillis(QueueSpec queue) {
+        return LongStream.of(
+                        queue.budgetWindowMillis(),
+                        queue.limits().budgetWindowMillis(),
+                        queue.limits().userWindowMillis())
+                .map(BudgetWindow::longestMillis)
+                .max()
+                .orElseThrow();
+    }
+
+    /// {@return the newest feature that a queue needs}
+    public static ClusterFeature feature(QueueSpec queue) {
+        return queue.budgetWindowMillis() == BudgetWindow.MONTH
+                        || queue.limits().budgetWindowMillis() == BudgetWindow.MONTH
+                ? ClusterFeature.USER_AND_MONTH_BUDGETS
+                : TABLE.feature(queue);
+    }
+
+    /// {@return the same for a change} An older release refuses a key that it does not know,
+    /// whatever its value.
+    public static ClusterFeature feature(Map<String, String> values) {
+        return values.containsKey(USER_BUDGET) || values.containsKey(USER_WINDOW)
+                ? ClusterFeature.USER_AND_MONTH_BUDGETS
+                : ClusterFeature.BASE;
     }
 
     private static SettingTable<QueueSpec> table() {
@@ -75,6 +108,7 @@ public final class QueueSettings {
         shares(rows);
         limits(rows);
         budgets(rows);
+        userBudget(rows);
         amounts(rows);
         admission(rows);
         times(rows);
@@ -174,17 +208,18 @@ public final class QueueSettings {
                         (d, v) -> d.queue().budgetGpuMillis(v))
                 .max(QueueSpec.MAX_BUDGET_GPU_MILLIS)
                 .flag("--budget HOURS/WINDOW")
-                .help("GPU-hours for each window, such as 100/24h or 5000/7d; or none.")
+                .help("GPU-hours for each window, such as 100/24h or 5000/month; or none.")
                 .windowKey("budgetWindowSeconds")
                 .experimentKey("budget")
                 .label("budget")
                 .unsetLabel("none");
         rows.number(
                         "budgetWindowSeconds",
-                        DURATION,
+                        WINDOW,
                         QueueSpec::budgetWindowMillis,
                         (d, v) -> d.queue().budgetWindowMillis(v))
-                .max(QueueSpec.MAX_WINDOW_MILLIS)
+                .min(BudgetWindow.MONTH)
+                .max(BudgetWindow.MAX_MILLIS)
                 .experimentKey("budgetWindow")
                 .label("");
         rows.number(
@@ -194,16 +229,17 @@ public final class QueueSettings {
                         (d, v) -> d.limits().budgetMicroDollars(v))
                 .max(QueueLimits.MAX_MICRO_DOLLARS)
                 .flag("--budget-dollars DOLLARS/WINDOW")
-                .help("Dollars for each window, such as 500/24h or 20000/30d; or none.")
+                .help("Dollars for each window, such as 500/24h or 20000/month; or none.")
                 .windowKey("dollarWindowSeconds")
                 .label("dollars")
                 .unsetLabel("none");
         rows.number(
                         "dollarWindowSeconds",
-                        DURATION,
+                        WINDOW,
                         q -> q.limits().budgetWindowMillis(),
                         (d, v) -> d.limits().budgetWindowMillis(v))
-                .max(QueueLimits.MAX_WINDOW_MILLIS)
+                .min(BudgetWindow.MONTH)
+                .max(BudgetWindow.MAX_MILLIS)
                 .experimentKey("dollarWindow")
                 .label("");
         rows.bool("hardBudget", q -> q.limits().hardBudget(), (d, v) -> d.limits().hardBudget(v))
@@ -213,6 +249,32 @@ public final class QueueSettings {
                         "Whether a spent budget stops jobs that declare no run time: hard (default) or soft.")
                 .experimentKey("budgetMode")
                 .label("budget mode");
+    }
+
+    private static void userBudget(SettingTable.Rows<QueueSpec, Draft> rows) {
+        rows.number(
+                        USER_BUDGET,
+                        GPU_TIME,
+                        q -> q.limits().userBudgetGpuMillis(),
+                        (d, v) -> d.limits().userBudgetGpuMillis(v))
+                .max(QueueSpec.MAX_BUDGET_GPU_MILLIS)
+                .feature(ClusterFeature.USER_AND_MONTH_BUDGETS)
+                .flag("--budget-per-user HOURS/WINDOW")
+                .help("GPU-hours of each user for each window, such as 200/month; or none.")
+                .windowKey(USER_WINDOW)
+                .experimentKey("budgetPerUser")
+                .label("budget per user")
+                .unsetLabel("none");
+        rows.number(
+                        USER_WINDOW,
+                        WINDOW,
+                        q -> q.limits().userWindowMillis(),
+                        (d, v) -> d.limits().userWindowMillis(v))
+                .min(BudgetWindow.MONTH)
+                .max(BudgetWindow.MAX_MILLIS)
+                .feature(ClusterFeature.USER_AND_MONTH_BUDGETS)
+                .experimentKey("budgetPerUserWindow")
+                .label("");
     }
 
     private static void amounts(SettingTable.Rows<QueueSpec, Draft> rows) {

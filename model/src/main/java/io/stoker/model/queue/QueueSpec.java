@@ -2,6 +2,7 @@ package io.stoker.model.queue;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.JobSpec;
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.measure.IdleAction;
 import io.stoker.model.text.HostList;
@@ -9,8 +10,8 @@ import java.util.List;
 
 /// A tenant's place: its share of the cluster and its limits.
 ///
-/// Limits stop new starts only: a limit below what runs already evicts nobody. Quotas count a queue
-/// and those below it; limits count a queue's own jobs.
+/// Limits stop new starts only: a limit below what runs already evicts nobody. Quotas, limits and
+/// budgets count a queue and those below it, and a pause holds there too.
 ///
 /// @param name path such as `research/vision`
 /// @param paused whether its jobs are kept from starting
@@ -26,8 +27,7 @@ import java.util.List;
 ///   limit
 /// @param maxJobsPerUser jobs of one user that may hold a place here at once; 0 for no limit
 /// @param budgetGpuMillis GPU-milliseconds its jobs may hold in each window; 0 for no budget
-/// @param budgetWindowMillis length of a window, ms; windows follow each other from the epoch on; 0
-///   exactly when there is no budget
+/// @param budgetWindowMillis see [BudgetWindow]; 0 exactly when there is no budget
 /// @param order the order of its own jobs among themselves, empty for the cluster's
 /// @param place the placement of its jobs, empty for the cluster's
 /// @param limits its budget in dollars and its limits on memory, network and storage
@@ -83,7 +83,7 @@ public record QueueSpec(
     public static final long MAX_BUDGET_GPU_MILLIS = 1_000_000_000_000_000L;
 
     /// The longest window: 366 days.
-    public static final long MAX_WINDOW_MILLIS = 366L * 86_400_000;
+    public static final long MAX_WINDOW_MILLIS = BudgetWindow.MAX_MILLIS;
 
     /// A shorter time would rest on too few readings.
     public static final long MIN_IDLE_MILLIS = 10_000;
@@ -115,8 +115,12 @@ public record QueueSpec(
         require("maxGpuMilliPerUser", maxGpuMilliPerUser, 0, MAX_GPU_MILLI);
         require("maxJobsPerUser", maxJobsPerUser, 0, MAX_JOBS);
         require("budgetGpuMillis", budgetGpuMillis, 0, MAX_BUDGET_GPU_MILLIS);
-        require("budgetWindowMillis", budgetWindowMillis, 0, MAX_WINDOW_MILLIS);
-        if (budgetGpuMillis > 0 != budgetWindowMillis > 0) {
+        require(
+                "budgetWindowMillis",
+                BudgetWindow.longestMillis(budgetWindowMillis),
+                0,
+                MAX_WINDOW_MILLIS);
+        if (budgetGpuMillis > 0 == (budgetWindowMillis == 0)) {
             throw new IllegalArgumentException(
                     "queue.budgetWindowMillis: a budget and its window come together, found %d for a budget of %d"
                             .formatted(budgetWindowMillis, budgetGpuMillis));
@@ -195,7 +199,7 @@ public record QueueSpec(
 
     /// {@return when the budget's window that `at` lies in ends, epoch ms}
     public long windowEnd(long at) {
-        return at - Math.floorMod(at, budgetWindowMillis) + budgetWindowMillis;
+        return BudgetWindow.end(budgetWindowMillis, at);
     }
 
     /// {@return whether it has a budget}

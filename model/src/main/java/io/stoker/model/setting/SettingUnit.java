@@ -22,6 +22,8 @@ public enum SettingUnit {
     DOLLARS,
     /// Milliseconds.
     DURATION,
+    /// The window of a budget: milliseconds, or [io.stoker.model.cost.BudgetWindow#MONTH].
+    WINDOW,
     /// MiB.
     MEMORY,
     /// Mbit/s.
@@ -48,7 +50,7 @@ public enum SettingUnit {
         return switch (this) {
             case SWITCH, BUDGET_MODE -> Boolean.valueOf(value);
             case COUNT, JOBS, GPUS, MEMORY, NETWORK, CORES -> Long.valueOf(value);
-            case GPU_TIME, DURATION -> Long.parseLong(value) / 1e3;
+            case GPU_TIME, DURATION, WINDOW -> Long.parseLong(value) / 1e3;
             case DOLLARS -> Long.parseLong(value) / 1e6;
             case MEMBERS, HOSTS -> value.lines().toList();
             case PRIORITY -> value.isEmpty() ? "none" : value;

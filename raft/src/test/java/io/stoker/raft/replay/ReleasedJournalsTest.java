@@ -16,6 +16,8 @@ class ReleasedJournalsTest {
     /// The branches whose old rule cannot change a replay's result, and why.
     private static final Map<String, String> WITHOUT_EFFECT =
             Map.of(
+                    "QueueChecks.binding NESTED_LIMITS",
+                    "it chooses the queue that a refusal names",
                     "AllowedNodes.tooFew REASON_CODES",
                     "it chooses between two refusals",
                     "HardwareChanges.accepted LIVE_LABEL_CHANGES",

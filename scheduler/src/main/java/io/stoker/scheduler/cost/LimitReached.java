@@ -40,6 +40,29 @@ public sealed interface LimitReached extends PendingReason.Further {
         }
     }
 
+    /// Too little is left of the GPU time that a queue gives each user.
+    record UserBudget(String user, PendingReason.BudgetExhausted figures) implements LimitReached {
+        @Override
+        public String queue() {
+            return figures.queue();
+        }
+
+        @Override
+        public long retryAt() {
+            return figures.fitsAt();
+        }
+
+        @Override
+        public String code() {
+            return "UserBudgetExhausted";
+        }
+
+        @Override
+        public String message() {
+            return "user %s in %s".formatted(user, figures.message());
+        }
+    }
+
     /// The budget cannot be kept, because a GPU type that the job may get has no price.
     record PriceUnknown(String queue, long retryAt) implements LimitReached {
         @Override

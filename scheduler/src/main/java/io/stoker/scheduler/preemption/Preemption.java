@@ -164,7 +164,7 @@ public final class Preemption {
         // It alone may count on its share: its new place stands and falls with its stop.
         if (rules.refusesWithout(List.of(gang), run).isEmpty()
                 && !pending.isSetAside(job)
-                && !running.tenants().spec(job.spec().queue()).paused()
+                && !running.tenants().isPaused(job.spec().queue())
                 && search(job, rules.exclusions(run), 0)
                         instanceof EvictionSearch.Result.Found found) {
             take(job, leadOf.getOrDefault(job.jobId(), job.jobId()), found);
@@ -346,7 +346,7 @@ public final class Preemption {
         found.ifPresent(result -> {
             take(wanted, wanted.jobId(), result);
             // Their share now belongs to the job, so they cannot move with it.
-            displaced.removeIf(gang -> gang.job().spec().queue().equals(wanted.spec().queue()));
+            displaced.removeIf(gang -> quotaVictims.countsAgainst(gang, wanted));
         });
         return found.map(EvictionSearch.Result.Found::place);
     }
@@ -363,7 +363,12 @@ public final class Preemption {
         // Without its own victims the queue may be within its quota, and so entitled to reclaim. A
         // job gets that only
         // for its first run, or two queues could take turns without end.
-        List<RunningGang> credited = wanted.progress().endedAt() == 0 ? own : List.of();
+        List<RunningGang> credited =
+                own.stream()
+                        .filter(gang ->
+                                wanted.progress().endedAt() == 0
+                                        && gang.job().spec().queue().equals(wanted.spec().queue()))
+                        .toList();
         credited.forEach(gang -> rules.release(gang, 1));
         EvictionSearch search = newSearch(wanted);
         Set<RunningGang> victims = QuotaVictims.withRoom(own, search);

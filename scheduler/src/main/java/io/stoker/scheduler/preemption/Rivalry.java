@@ -5,6 +5,7 @@ import io.stoker.model.feature.PodJob;
 import io.stoker.model.plan.Eviction;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.order.Order;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -362,6 +364,33 @@ final class Rivalry {
     /// {@return whether a gang of the job's own queue may be stopped for it now}
     boolean yieldsInQueue(RunningGang gang, PendingJob wanted) {
         return mayStop(gang) && outranks(wanted, gang);
+    }
+
+    /// {@return the gangs of other queues below `top` that may be stopped for the job: borrowers
+    /// first}
+    Set<RunningGang> yieldingBelow(RunningJobs running, String top, PendingJob wanted) {
+        List<RunningGang> others =
+                running.chargedTo(top, "").stream()
+                        .filter(gang ->
+                                gang.job().spec().realm() == wanted.spec().realm()
+                                        && !gang.job().spec().queue().equals(wanted.spec().queue()))
+                        .sorted(GangOrder.FIRST_TO_GIVE)
+                        .toList();
+        var yielding = new LinkedHashSet<RunningGang>();
+        if (mayReclaim(wanted)) {
+            borrowing.clear();
+            Set<Long> borrowers = reclaimable(running, wanted);
+            others.stream().filter(gang -> borrowers.contains(gang.epoch())).forEach(yielding::add);
+        }
+        for (RunningGang gang : others) {
+            if (quotas.filter(rule -> !rule.permits(gang.job().spec().queue(), wanted.spec()))
+                            .isEmpty()
+                    && (!insideQueue || tier(gang.job()) < tier(wanted))
+                    && yieldsInQueue(gang, wanted)) {
+                yielding.add(gang);
+            }
+        }
+        return yielding;
     }
 
     private boolean outranks(PendingJob wanted, RunningGang gang) {

@@ -3,6 +3,7 @@ package io.stoker.scheduler.rule;
 import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.pending.PendingReason;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.Tenants;
 import java.util.BitSet;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A job that cannot be preempted does not borrow, because the owner of the quota could not reclaim
@@ -152,9 +152,7 @@ final class BorrowRule implements Rule {
 
     /// {@return the queue and those above it}
     private static Stream<String> branch(String queue) {
-        return IntStream.iterate(
-                        queue.length(), end -> end > 0, end -> queue.lastIndexOf('/', end - 1))
-                .mapToObj(end -> queue.substring(0, end));
+        return QueuePath.upward(queue).stream();
     }
 
     @Override

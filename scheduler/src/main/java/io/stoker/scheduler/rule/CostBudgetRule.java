@@ -4,10 +4,12 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.pending.PendingReason;
+import io.stoker.model.queue.QueueSpec;
 import io.stoker.scheduler.cost.JobPricing;
 import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.QueueUse;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,17 +36,31 @@ final class CostBudgetRule implements Rule {
 
     @Override
     public boolean mayRefuseSimilar(Run run) {
-        return context.queue(run).limits().hasBudget();
+        for (QueueSpec queue : context.limiting(run)) {
+            if (queue.limits().hasBudget()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
     public Optional<PendingReason> refuses(Run run) {
-        QueueLimits limits = context.queue(run).limits();
+        return mayRefuseSimilar(run) ? refusals(run).stream().findFirst() : Optional.empty();
+    }
+
+    @Override
+    public List<PendingReason> refusals(Run run) {
+        return context.limiting(run).stream()
+                .flatMap(queue -> refuses(run, queue.name(), queue.limits()).stream())
+                .toList();
+    }
+
+    private Optional<PendingReason> refuses(Run run, String queue, QueueLimits limits) {
         if (!limits.hasBudget() || run.gpuMilli() == 0 || run.fromAt() >= limits.windowEnd(now)) {
             return Optional.empty();
         }
-        String queue = run.spec().queue();
-        long millis = millis(run);
+        long millis = millis(run, limits);
         Cost cost = cost(run, Math.max(1, millis));
         if (cost.dollars().isEmpty()) {
             return Optional.of(new LimitReached.PriceUnknown(queue, now + PRICE_RETRY_MILLIS));
@@ -77,17 +93,19 @@ final class CostBudgetRule implements Rule {
 
     @Override
     public void count(Run run) {
-        QueueLimits limits = context.queue(run).limits();
-        if (limits.hasBudget() && run.fromAt() < limits.windowEnd(now)) {
-            accounts.computeIfAbsent(run.spec().queue(), this::read).committed +=
-                    cost(run, millis(run)).microDollars();
+        for (QueueSpec queue : context.limiting(run)) {
+            QueueLimits limits = queue.limits();
+            if (limits.hasBudget() && run.fromAt() < limits.windowEnd(now)) {
+                accounts.computeIfAbsent(queue.name(), this::read).committed +=
+                        cost(run, millis(run, limits)).microDollars();
+            }
         }
     }
 
     /// {@return the part of the run within this window} Workers that join count for the job's whole
     /// run time.
-    private long millis(Run run) {
-        long window = context.queue(run).limits().windowEnd(now) - run.fromAt();
+    private long millis(Run run, QueueLimits limits) {
+        long window = limits.windowEnd(now) - run.fromAt();
         if (run.kind() != Run.Kind.GROWTH) {
             return Math.min(context.budgetMillis(run), window);
         }
@@ -105,11 +123,11 @@ final class CostBudgetRule implements Rule {
 
     private Account read(String queue) {
         QueueUse use = context.tenants().use(queue);
-        long held = Math.max(1, context.tenants().held(queue).gpuMilli());
+        long held = Math.max(1, use.charged().gpuMilli());
         long end = context.tenants().spec(queue).limits().windowEnd(now);
         var account = new Account();
         account.spent = use.spentMicroDollars(now);
-        for (RunningGang gang : context.running().ofQueue(queue)) {
+        for (RunningGang gang : context.running().chargedTo(queue, "")) {
             if (context.budgetEnd(gang) != RunningGang.UNKNOWN_END) {
                 double all = use.microDollarsBetween(now, Math.min(context.budgetEnd(gang), end));
                 account.committed += Math.round(all * gang.heldGpuMilli() / held);

@@ -7,11 +7,12 @@ import io.stoker.model.queue.QueueSpec;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.Held;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// A queue, or each user in it, holds at most so many jobs and GPUs. A gang counts until its last
-/// worker is gone, in each of its [JobQueues].
+/// worker is gone, in each of its [JobQueues] and the queues above them.
 ///
 /// Example: a queue may hold 8 GPUs and holds 5. Jobs of 4 GPUs wait; a job of 2 starts, and then
 /// jobs of 2 wait too.
@@ -46,11 +47,24 @@ final class JobLimitRule implements Rule {
 
     @Override
     public Optional<PendingReason> refuses(Run run) {
-        Optional<PendingReason> reason = refuses(run, context.queue(run));
-        for (String other : JobQueues.others(run.spec())) {
-            reason = reason.or(() -> refuses(run, context.tenants().spec(other)));
+        for (QueueSpec queue : limiting(run.spec())) {
+            Optional<PendingReason> reason = refuses(run, queue);
+            if (reason.isPresent()) {
+                return reason;
+            }
         }
-        return reason;
+        return Optional.empty();
+    }
+
+    @Override
+    public List<PendingReason> refusals(Run run) {
+        return limiting(run.spec()).stream()
+                .flatMap(queue -> refuses(run, queue).stream())
+                .toList();
+    }
+
+    private List<QueueSpec> limiting(JobSpec job) {
+        return context.tenants().tree().limiting(job);
     }
 
     private Optional<PendingReason> refuses(Run run, QueueSpec queue) {
@@ -61,14 +75,11 @@ final class JobLimitRule implements Rule {
         }
         String name = queue.name();
         String user = run.spec().user();
-        Held held = perUser ? context.tenants().held(name, user) : context.tenants().held(name);
+        Held held = perUser ? context.tenants().held(name, user) : context.tenants().counted(name);
         Planned more =
                 planned.isEmpty() ? NONE : planned.getOrDefault(owner(name, run.spec()), NONE);
-        long gpus =
-                held.gpuMilli()
-                        + more.gpuMilli
-                        + (perUser ? 0 : context.tenants().guests(name).gpuMilli());
-        int jobs = held.jobs() + more.jobs + (perUser ? 0 : context.tenants().guests(name).jobs());
+        long gpus = held.gpuMilli() + more.gpuMilli;
+        int jobs = held.jobs() + more.jobs;
         long wanted = run.gpuMilli();
         if (!over(gpus, wanted, maxGpus) && !over(jobs, run.jobs(), maxJobs)) {
             return Optional.empty();
@@ -82,16 +93,23 @@ final class JobLimitRule implements Rule {
 
     @Override
     public boolean mayRefuseSimilar(Run run) {
-        QueueSpec queue = context.queue(run);
         // The scope of a job with other queues names its user.
-        if (!perUser || !queue.limitsUsers() || !JobQueues.others(run.spec()).isEmpty()) {
+        if (!perUser || !JobQueues.others(run.spec()).isEmpty()) {
             return refuses(run).isPresent();
         }
-        return context.tenants()
-                .anyUserMayExceed(
-                        queue.name(),
-                        left(queue.maxJobsPerUser(), maxPlanned.jobs + run.jobs()),
-                        left(queue.maxGpuMilliPerUser(), maxPlanned.gpuMilli + run.gpuMilli()));
+        for (QueueSpec queue : context.limiting(run)) {
+            if (queue.limitsUsers()
+                    && context.tenants()
+                            .anyUserMayExceed(
+                                    queue.name(),
+                                    left(queue.maxJobsPerUser(), maxPlanned.jobs + run.jobs()),
+                                    left(
+                                            queue.maxGpuMilliPerUser(),
+                                            maxPlanned.gpuMilli + run.gpuMilli()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isPerUser() {
@@ -108,8 +126,8 @@ final class JobLimitRule implements Rule {
 
     @Override
     public void count(Run run) {
-        for (String queue : JobQueues.of(run.spec())) {
-            Planned more = planned(queue, run.spec());
+        for (QueueSpec queue : limiting(run.spec())) {
+            Planned more = planned(queue.name(), run.spec());
             more.jobs += run.jobs();
             more.gpuMilli += run.gpuMilli();
             maxPlanned.jobs = Math.max(maxPlanned.jobs, more.jobs);
@@ -119,8 +137,8 @@ final class JobLimitRule implements Rule {
 
     @Override
     public void release(RunningGang gang, int sign) {
-        for (String queue : JobQueues.of(gang.job().spec())) {
-            Planned more = planned(queue, gang.job().spec());
+        for (QueueSpec queue : limiting(gang.job().spec())) {
+            Planned more = planned(queue.name(), gang.job().spec());
             more.jobs -= sign;
             more.gpuMilli -= sign * gang.heldGpuMilli();
         }

@@ -21,8 +21,8 @@ record PartitionRule(RuleContext context) implements Rule {
     @Override
     public Optional<PendingReason> refuses(Run run) {
         for (String queue : JobQueues.others(run.spec())) {
-            if (context.tenants().spec(queue).paused()) {
-                return Optional.of(new PendingReason.QueuePaused(queue));
+            if (context.tenants().isPaused(queue)) {
+                return context.tenants().tree().pausedBy(queue).map(PendingReason.QueuePaused::new);
             }
         }
         return Optional.empty();

@@ -1,6 +1,7 @@
 package io.stoker.scheduler.rule;
 
 import io.stoker.model.pending.PendingReason;
+import io.stoker.model.queue.QueueSpec;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.ArrayList;
@@ -9,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// No job uses the part of its queue's limits, budgets and quota that a promised job of that queue
-/// will need. The other rules judge it as of the starts of those jobs.
+/// No job uses the part of its queue's limits, budgets and quota that a promised job under the same
+/// limits will need. The other rules judge it as of the starts of those jobs.
 final class PromisedLimitRule implements Rule {
 
     /// A promise can move or end without any change of its queue.
@@ -46,10 +47,15 @@ final class PromisedLimitRule implements Rule {
         if (!context.isCurrentLevel() || context.tenants().isUnlimited(queue) || wasCounted(run)) {
             return Optional.empty();
         }
+        List<QueueSpec> limiting = context.limiting(run);
+        List<String> sharing =
+                limiting.isEmpty()
+                        ? List.of(queue)
+                        : context.tenants().subtree(limiting.getLast().name()).toList();
         List<PromisedPlace> slots =
                 context.promised().all().stream()
                         .filter(slot ->
-                                slot.spec().queue().equals(queue) && !slot.place().isEmpty())
+                                sharing.contains(slot.spec().queue()) && !slot.place().isEmpty())
                         .filter(slot ->
                                 slot.jobId() != run.jobId() && !plannedJobs.contains(slot.jobId()))
                         .toList();
@@ -57,7 +63,7 @@ final class PromisedLimitRule implements Rule {
             return Optional.empty();
         }
         for (long time : PromisedPlace.peakTimes(slots, run.fromAt(), certainEnd(run))) {
-            Rules then = rulesAt(queue, time);
+            Rules then = rulesAt(sharing, time);
             if ((onOwnNodes ? then.refusesOnOwnNodes(run) : then.refuses(run)).isEmpty()) {
                 then.countPromised(slots, time);
                 Optional<PendingReason> limit =
@@ -92,9 +98,10 @@ final class PromisedLimitRule implements Rule {
         return run.fromAt() + run.delayMillis() + PromisedPlace.holdMillis(run.spec());
     }
 
-    private Rules rulesAt(String queue, long time) {
+    private Rules rulesAt(List<String> queues, long time) {
         var then = new Rules(context.withoutPromises());
-        for (RunningGang gang : context.running().ofQueue(queue)) {
+        for (RunningGang gang :
+                queues.stream().flatMap(one -> context.running().ofQueue(one).stream()).toList()) {
             if (releasedEpochs.contains(gang.epoch())
                     || PromisedPlace.certainEnd(gang, context.now()) <= time) {
                 then.release(gang, 1);

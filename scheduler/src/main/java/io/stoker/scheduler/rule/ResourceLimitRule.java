@@ -1,7 +1,7 @@
 package io.stoker.scheduler.rule;
 
-import io.stoker.model.JobSpec;
 import io.stoker.model.pending.PendingReason;
+import io.stoker.model.queue.QueueSpec;
 import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.cost.LimitReached.Kind;
 import io.stoker.scheduler.job.RunningGang;
@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A queue holds at most so much memory, network bandwidth and storage.
+/// A queue and those below it hold at most so much memory, network bandwidth and storage.
 final class ResourceLimitRule implements Rule {
     private static final class Account {
         private final QueueUse use;
@@ -22,7 +22,7 @@ final class ResourceLimitRule implements Rule {
 
         Account(Tenants tenants, String queue) {
             this.use = tenants.use(queue);
-            this.jobs = tenants.held(queue).jobs();
+            this.jobs = use.charged().jobs();
         }
 
         long used(Kind kind) {
@@ -45,32 +45,39 @@ final class ResourceLimitRule implements Rule {
 
     @Override
     public boolean mayRefuseSimilar(Run run) {
-        return context.queue(run).limits().any();
+        for (QueueSpec queue : context.limiting(run)) {
+            if (queue.limits().any()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
     public Optional<PendingReason> refuses(Run run) {
-        return context.queue(run).limits().any()
-                ? refusals(run).stream().findFirst()
-                : Optional.empty();
+        return mayRefuseSimilar(run) ? refusals(run).stream().findFirst() : Optional.empty();
     }
 
     @Override
     public List<PendingReason> refusals(Run run) {
         var all = new ArrayList<PendingReason>();
+        context.limiting(run).forEach(queue -> addRefusals(run, queue, all));
+        return all;
+    }
+
+    private void addRefusals(Run run, QueueSpec queue, List<PendingReason> all) {
         for (Kind kind : Kind.values()) {
-            long max = kind.max(context.queue(run).limits());
+            long max = kind.max(queue.limits());
             long wanted = run.total(kind::of);
             // Any job may write checkpoints, so a full storage also stops those without scratch
             // space.
             if (max > 0 && (wanted > 0 || kind == Kind.STORAGE && run.jobs() > 0)) {
-                long used = account(run.spec()).used(kind);
+                long used = account(queue).used(kind);
                 if (used + wanted > max) {
-                    all.add(new LimitReached.Amount(run.spec().queue(), kind, used, wanted, max));
+                    all.add(new LimitReached.Amount(queue.name(), kind, used, wanted, max));
                 }
             }
         }
-        return all;
     }
 
     @Override
@@ -84,8 +91,11 @@ final class ResourceLimitRule implements Rule {
     }
 
     private void add(Run run, int sign) {
-        if (context.queue(run).limits().any()) {
-            Account account = account(run.spec());
+        for (QueueSpec queue : context.limiting(run)) {
+            if (!queue.limits().any()) {
+                continue;
+            }
+            Account account = account(queue);
             account.jobs += sign * run.jobs();
             for (Kind kind : Kind.values()) {
                 account.planned[kind.ordinal()] += sign * run.total(kind::of);
@@ -93,8 +103,7 @@ final class ResourceLimitRule implements Rule {
         }
     }
 
-    private Account account(JobSpec job) {
-        return accounts.computeIfAbsent(
-                job.queue(), queue -> new Account(context.tenants(), queue));
+    private Account account(QueueSpec queue) {
+        return accounts.computeIfAbsent(queue.name(), name -> new Account(context.tenants(), name));
     }
 }

@@ -84,6 +84,11 @@ public record RuleContext(
         return latest == RunningGang.UNKNOWN_END ? gang.goneBy(now) : latest;
     }
 
+    /// {@return the queues with limits or budgets that the run is charged to, the nearest first}
+    List<QueueSpec> limiting(Run run) {
+        return tenants().tree().limiting(run.spec().queue());
+    }
+
     QueueSpec queue(Run run) {
         return tenants().spec(run.spec().queue());
     }

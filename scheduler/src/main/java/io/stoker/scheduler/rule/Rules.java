@@ -5,6 +5,7 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.queue.QueueSpec;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.job.RunningGang;
@@ -173,9 +174,13 @@ public final class Rules {
         return true;
     }
 
-    /// {@return how many planned runs of a queue were counted}
+    /// {@return a number that grows with each planned run that the limits of a queue count}
     public int countedIn(String queue) {
-        return countedByQueue.getOrDefault(queue, 0);
+        int sum = 0;
+        for (QueueSpec limiting : context.tenants().tree().limiting(queue)) {
+            sum += countedByQueue.getOrDefault(limiting.name(), 0);
+        }
+        return sum;
     }
 
     /// {@return why quotas or the queue's amounts would refuse a job even if nothing ran}
@@ -229,8 +234,8 @@ public final class Rules {
 
     /// Counts a run that is planned and not yet part of the state.
     public void count(Run run) {
-        for (String queue : JobQueues.of(run.spec())) {
-            countedByQueue.merge(queue, 1, Integer::sum);
+        for (QueueSpec queue : context.tenants().tree().limiting(run.spec())) {
+            countedByQueue.merge(queue.name(), 1, Integer::sum);
         }
         for (Rule rule : rules) {
             rule.count(run);

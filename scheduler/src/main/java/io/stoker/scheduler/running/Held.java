@@ -14,6 +14,10 @@ public final class Held {
 
     int jobs;
     long protectedGpuMilli;
+
+    /// Of a user: the GPUs of jobs that are charged to the queue, or to one below it.
+    long chargedGpuMilli;
+
     long networkMbps;
     long scratchMib;
 
@@ -82,5 +86,12 @@ public final class Held {
         amounts[from + 2] += sign * worker.memoryMib();
         networkMbps += (long) sign * worker.networkMbps();
         scratchMib += sign * worker.scratchMib();
+    }
+
+    void add(Held other) {
+        jobs += other.jobs;
+        Arrays.setAll(amounts, i -> amounts[i] + other.amounts[i]);
+        networkMbps += other.networkMbps;
+        scratchMib += other.scratchMib;
     }
 }

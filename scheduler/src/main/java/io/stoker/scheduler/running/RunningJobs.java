@@ -425,6 +425,16 @@ public final class RunningJobs {
         return groups().ofQueue(queue).gangs;
     }
 
+    /// {@return the gangs in a queue and below it}
+    ///
+    /// @param user empty for everybody's
+    public List<RunningGang> chargedTo(String top, String user) {
+        return tenants()
+                .subtree(top)
+                .flatMap(queue -> (user.isEmpty() ? ofQueue(queue) : ofUser(queue, user)).stream())
+                .toList();
+    }
+
     /// {@return a user's gangs in a queue; read only}
     public Collection<RunningGang> ofUser(String queue, String user) {
         return groups().ofQueue(queue).byUser.getOrDefault(user, Collections.emptySet());

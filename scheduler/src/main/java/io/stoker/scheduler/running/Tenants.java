@@ -5,24 +5,25 @@ import io.stoker.model.StopRules;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.cost.Holding;
-import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.image.UsageImage;
 import io.stoker.model.image.UsageImageBuilder;
 import io.stoker.model.policy.PolicySpec;
+import io.stoker.model.queue.GpuBudget;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.queue.QueueTiers;
 import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What queues and their users hold, and what the queues are allowed. Follows each change of what
@@ -41,8 +42,7 @@ public final class Tenants {
 
     private final TreeMap<String, Tenant> queues = new TreeMap<>();
 
-    /// The same, for look-ups.
-    private final Map<String, Tenant> byName = new LinkedHashMap<>();
+    private final TenantTree tree = new TenantTree();
 
     private @Nullable QuotaLayout quotaLayout;
     private transient @Nullable RunningJobs idle;
@@ -94,11 +94,10 @@ public final class Tenants {
         if (!tenant.usage.isNone()) {
             settle(tenant);
         }
-        Meter meter = tenant.meters.get(held.gpuType());
-        tenant.meters.put(
-                held.gpuType(),
-                (meter == null ? Meter.start(held.gpuType(), now) : meter)
-                        .change(prices, now, held, sign));
+        Tenant.meter(tenant.meters, prices, now, held, sign);
+        for (Tenant above : settleAbove(tenant)) {
+            Tenant.meter(above.metersBelow, prices, now, held, sign);
+        }
     }
 
     /// The newest checkpoints of the queue's unfinished jobs grew by so many bytes, or shrank.
@@ -106,8 +105,9 @@ public final class Tenants {
         if (bytes != 0) {
             Tenant tenant = tenant(queue);
             tenant.checkpointBytes += bytes;
+            tenant.above().forEach(one -> one.checkpointBytesBelow += bytes);
             if (bytes < 0) {
-                eased(tenant);
+                tenant.line.forEach(this::eased);
             }
         }
     }
@@ -121,10 +121,54 @@ public final class Tenants {
     }
 
     private void settle(Tenant tenant) {
-        if (!tenant.usage.isSettled(now)) {
-            tenant.usage.charge(now, tenant.meters.values(), prices, tenant.spec.limits());
-            tenant.usage.settle(
-                    now, tenant.held.amounts, tenant.held.gpuMilli(), tenant.spec, halfLifeMillis);
+        tenant.settle(now, prices, halfLifeMillis);
+    }
+
+    /// {@return the queues above, with their budgets brought up to date}
+    private List<Tenant> settleAbove(Tenant tenant) {
+        List<Tenant> above = tenant.above();
+        for (Tenant one : above) {
+            if (QueueSettings.hasBudget(one.spec)) {
+                settle(one);
+            }
+        }
+        return above;
+    }
+
+    public TenantTree tree() {
+        return tree;
+    }
+
+    /// Says whether limits count the queues below, and counts what is held again. That is never
+    /// turned off while something is held.
+    public void setNested(boolean nested, Collection<RunningGang> gangs) {
+        List<Tenant> budgeted =
+                queues.values().stream().filter(one -> QueueSettings.hasBudget(one.spec)).toList();
+        budgeted.stream().filter(one -> !one.usage.isNone()).forEach(this::settle);
+        gangs.forEach(gang -> countInLimits(gang, -1));
+        tree.setNested(nested);
+        gangs.forEach(gang -> countInLimits(gang, 1));
+        queues.values().forEach(tenant -> tenant.addToThoseAbove(prices, now));
+        budgeted.forEach(this::beginSpending);
+        sharedVersion = ++version;
+        idle = null;
+    }
+
+    private void countInLimits(RunningGang gang, int sign) {
+        JobSpec job = gang.job().spec();
+        if (sign > 0) {
+            countJob(job, 1);
+        }
+        gang.held().forEach(worker -> countWorker(job, worker, sign));
+        if (sign < 0) {
+            countJob(job, -1);
+        }
+    }
+
+    /// A budget also pays for what the queues below hold already.
+    private void beginSpending(Tenant tenant) {
+        if (QueueSettings.hasBudget(tenant.spec) && tenant.below.jobs > 0) {
+            settle(tenant);
         }
     }
 
@@ -134,20 +178,17 @@ public final class Tenants {
         if (!tenant.usage.isNone()) {
             settle(tenant);
         }
-        withLimit += (hasLimit(spec) ? 1 : 0) - (hasLimit(tenant.spec) ? 1 : 0);
-        withBudget += Boolean.compare(hasBudget(spec), hasBudget(tenant.spec));
-        withQuota += (spec.hasQuota() ? 1 : 0) - (tenant.spec.hasQuota() ? 1 : 0);
-        if (spec.budgetWindowMillis() != tenant.spec.budgetWindowMillis()) {
-            tenant.usage.unspend();
-        }
-        if (spec.limits().budgetWindowMillis() != tenant.spec.limits().budgetWindowMillis()) {
-            tenant.usage.resetDollars();
-        }
+        withLimit += Boolean.compare(TenantTree.hasLimit(spec), TenantTree.hasLimit(tenant.spec));
+        withBudget +=
+                Boolean.compare(
+                        QueueSettings.hasBudget(spec), QueueSettings.hasBudget(tenant.spec));
+        withQuota += Boolean.compare(spec.hasQuota(), tenant.spec.hasQuota());
         countTiers(tenant.spec, spec);
-        tenant.spec = spec;
+        tenant.define(spec, now);
+        beginSpending(tenant);
+        tree.settingsChanged();
         sharedVersion = ++version;
-        tenant.held.changed();
-        tenant.byUser.values().forEach(Held::changed);
+
         quotaLayout = null;
         idle = null;
         eased(tenant);
@@ -180,18 +221,16 @@ public final class Tenants {
 
     /// A queue that holds nothing is no more.
     public void forget(String queue) {
-        Tenant tenant = queues.remove(queue);
-        byName.remove(queue);
-        users.remove(key -> key.queue().equals(queue));
-        quotaLayout = null;
-        idle = null;
-        if (tenant != null) {
-            countTiers(tenant.spec, new QueueSpec(queue, false));
-            withLimit -= hasLimit(tenant.spec) ? 1 : 0;
-            withBudget -= hasBudget(tenant.spec) ? 1 : 0;
-            withQuota -= tenant.spec.hasQuota() ? 1 : 0;
-            sharedVersion = ++version;
+        if (queues.get(queue) instanceof Tenant tenant) {
+            define(new QueueSpec(queue, false));
+            // The queues below keep it in the tree.
+            tenant.usage = new Usage();
+            tenant.meters.clear();
+            tenant.isQueue = false;
+            queues.remove(queue);
+            tree.retain(queues.navigableKeySet());
         }
+        users.remove(key -> key.queue().equals(queue));
     }
 
     /// {@return whether preemption cannot take the job's GPUs back in time}
@@ -210,14 +249,6 @@ public final class Tenants {
     /// {@return whether its stop alone takes so long}
     public static boolean takesLongToStop(JobSpec job) {
         return StopRules.stopMillis(job) >= PROTECTED_MIN_RUN_MILLIS;
-    }
-
-    private static boolean hasLimit(QueueSpec queue) {
-        return queue.limitsUsers()
-                || queue.hasBudget()
-                || queue.limits().any()
-                || queue.maxGpuMilli() > 0
-                || queue.maxJobsRunning() > 0;
     }
 
     public boolean anyTier() {
@@ -245,16 +276,29 @@ public final class Tenants {
 
     /// {@return whether no limit, budget or quota concerns the queue}
     public boolean isUnlimited(String queue) {
-        return !anyQuota() && !hasLimit(spec(queue));
+        return !anyQuota() && (withLimit == 0 || tree.limiting(queue).isEmpty());
     }
 
     /// {@return whether a job's run time decides if the queue admits it}
     public boolean hasBudget(String queue) {
-        return withBudget > 0 && hasBudget(spec(queue));
+        return withBudget > 0 && tree.limiting(queue).stream().anyMatch(QueueSettings::hasBudget);
     }
 
-    private static boolean hasBudget(QueueSpec queue) {
-        return queue.hasBudget() || queue.limits().hasBudget();
+    /// {@return the budgets in GPU time that pay for a job, the nearest first}
+    public List<GpuBudget> gpuBudgets(JobSpec job) {
+        return withBudget == 0
+                ? List.of()
+                : tree.limiting(job.queue()).stream()
+                        .flatMap(queue -> GpuBudget.of(queue, job.user()).stream())
+                        .toList();
+    }
+
+    /// {@return a queue and those that its limits count too}
+    public Stream<String> subtree(String top) {
+        return tree.isNested()
+                ? Stream.concat(
+                        Stream.of(top), TenantTree.below(queues.navigableKeySet(), top).stream())
+                : Stream.of(top);
     }
 
     /// {@return whether any queue has a quota or a limit on borrowing}
@@ -267,25 +311,17 @@ public final class Tenants {
         if (withBudget == 0) {
             return 0;
         }
-        long longest = 0;
-        for (Tenant tenant : queues.values()) {
-            long window =
-                    Math.max(
-                            tenant.spec.budgetWindowMillis(),
-                            tenant.spec.limits().budgetWindowMillis());
-            if (window > 0 && wanted.test(tenant.spec.name())) {
-                longest = Math.max(longest, window);
-            }
-        }
-        return longest;
+        return queues.keySet().stream()
+                .filter(wanted)
+                .flatMap(queue -> tree.limiting(queue).stream())
+                .mapToLong(QueueSettings::longestWindowMillis)
+                .max()
+                .orElse(0);
     }
 
-    /// {@return GPU-milliseconds that the queue has spent in its window, at a time}
-    public long spentGpuMillis(String queue, long at) {
-        Tenant tenant = find(queue);
-        return tenant == null
-                ? 0
-                : tenant.usage.spentAt(at, tenant.held.gpuMilli(), tenant.spec) / 1_000;
+    /// {@return GPU-milliseconds that are spent of a budget in its window, at a time}
+    public long spentGpuMillis(GpuBudget budget, long at) {
+        return tenant(budget.queue()).spentGpuMillis(budget.user(), at);
     }
 
     /// {@return what the queue holds in a realm and what it held lately, added up: what fair shares
@@ -304,19 +340,7 @@ public final class Tenants {
 
     /// {@return what one queue uses}
     public QueueUse use(String queue) {
-        Tenant tenant = tenant(queue);
-        Usage copy = new Usage();
-        copy.restore(tenant.usage.image(queue));
-        return new QueueUse(
-                copy,
-                tenant.spec,
-                tenant.held.all(),
-                tenant.held.gpuMilli(),
-                halfLifeMillis,
-                List.copyOf(tenant.meters.values()),
-                prices,
-                tenant.held.networkMbps,
-                tenant.held.scratchMib + Math.ceilDiv(tenant.checkpointBytes, 1 << 20));
+        return new QueueUse(tenant(queue), halfLifeMillis, prices);
     }
 
     /// {@return a copy of what all queues have used, by name}
@@ -328,6 +352,10 @@ public final class Tenants {
                 images.add(
                         UsageImageBuilder.builder(tenant.usage.image(name))
                                 .users(ofUsers.getOrDefault(name, List.of()))
+                                .spenders(
+                                        tenant.spending == null
+                                                ? List.of()
+                                                : tenant.spending.image())
                                 .build());
             }
         });
@@ -336,12 +364,19 @@ public final class Tenants {
 
     /// Takes over what copies say.
     public void restore(List<UsageImage> images) {
-        images.forEach(image -> tenant(image.queue()).usage.restore(image));
+        for (UsageImage image : images) {
+            Tenant tenant = tenant(image.queue());
+            tenant.usage.restore(image);
+            if (tenant.spending != null) {
+                tenant.spending.restore(image.spenders());
+            }
+        }
         images.forEach(users::restore);
     }
 
     /// A gang of this job got its place; what its workers hold is told by [#hold].
     void began(JobSpec job) {
+        tenant(job.queue()).chargeJob(1);
         countJob(job, 1);
         job.task().ifPresent(task -> tasksOf.merge(task.arrayId(), 1, Integer::sum));
     }
@@ -360,6 +395,7 @@ public final class Tenants {
 
     /// A gang of this job gave back the last it held.
     void ended(JobSpec job) {
+        tenant(job.queue()).chargeJob(-1);
         countJob(job, -1);
         job.task()
                 .ifPresent(task ->
@@ -367,29 +403,31 @@ public final class Tenants {
                                 task.arrayId(), (_, jobs) -> jobs == 1 ? null : jobs - 1));
     }
 
+    /// {@return those whose limits on GPUs and jobs count a job, each once}
+    private List<Tenant> counting(JobSpec job) {
+        return JobQueues.others(job).isEmpty()
+                ? tenant(job.queue()).line
+                : JobQueues.of(job).stream()
+                        .flatMap(queue -> tenant(queue).line.stream())
+                        .distinct()
+                        .toList();
+    }
+
     private void countJob(JobSpec job, int sign) {
-        for (String queue : JobQueues.of(job)) {
-            Tenant tenant = tenant(queue);
-            (queue.equals(job.queue()) ? tenant.held : tenant.guests).jobs += sign;
-            Held user = tenant.ofUser(job.user());
-            user.jobs += sign;
-            tenant.raiseBounds(user);
+        for (Tenant tenant : counting(job)) {
+            tenant.countJob(job.user(), sign);
             if (sign < 0) {
                 eased(tenant);
-            }
-            if (user.jobs == 0) {
-                tenant.byUser.remove(job.user());
             }
         }
     }
 
-    private void countGuest(JobSpec job, Allocation worker, int sign) {
-        for (String queue : JobQueues.others(job)) {
-            Tenant tenant = tenant(queue);
-            tenant.guests.add(job.realm(), worker, sign);
-            Held user = tenant.ofUser(job.user());
-            user.add(job.realm(), worker, sign);
-            tenant.raiseBounds(user);
+    private void countWorker(JobSpec job, Allocation worker, int sign) {
+        for (Tenant tenant : counting(job)) {
+            tenant.countWorker(job, worker, sign);
+            if (tree.counts(tenant.spec.name(), job.queue())) {
+                tenant.chargeUser(job.user(), sign * worker.gpuMilli(), now);
+            }
             if (sign < 0) {
                 eased(tenant);
             }
@@ -398,30 +436,25 @@ public final class Tenants {
 
     /// One of its workers holds a place.
     void hold(JobSpec job, Allocation worker) {
-        Tenant tenant = tenant(job.queue());
-        settle(tenant);
-        tenant.held.add(job.realm(), worker, 1);
-        holdInLayout(job.queue(), worker.gpuMilli());
-        tenant.held.protectedGpuMilli += protects(job) ? worker.gpuMilli() : 0;
-        Held user = tenant.ofUser(job.user());
-        user.add(job.realm(), worker, 1);
-        tenant.raiseBounds(user);
-        countGuest(job, worker, 1);
-        users.hold(job, worker, 1);
+        change(job, worker, 1);
     }
 
     /// One of its workers gave its place back.
     void release(JobSpec job, Allocation worker) {
+        change(job, worker, -1);
+    }
+
+    private void change(JobSpec job, Allocation worker, int sign) {
         Tenant tenant = tenant(job.queue());
         settle(tenant);
-        tenant.held.add(job.realm(), worker, -1);
-        holdInLayout(job.queue(), -worker.gpuMilli());
-        tenant.held.protectedGpuMilli -= protects(job) ? worker.gpuMilli() : 0;
-        tenant.ofUser(job.user()).add(job.realm(), worker, -1);
-        tenant.releases++;
-        countGuest(job, worker, -1);
-        users.hold(job, worker, -1);
-        eased(tenant);
+        tenant.held.add(job.realm(), worker, sign);
+        holdInLayout(job.queue(), sign * worker.gpuMilli());
+        tenant.held.protectedGpuMilli += protects(job) ? sign * worker.gpuMilli() : 0;
+        for (Tenant above : settleAbove(tenant)) {
+            above.below.add(job.realm(), worker, sign);
+        }
+        countWorker(job, worker, sign);
+        users.hold(job, worker, sign);
     }
 
     /// Takes back what a worker that was just released was charged since `unused` began.
@@ -429,7 +462,8 @@ public final class Tenants {
         Tenant tenant = tenant(job.queue());
         Held held = new Held();
         held.add(job.realm(), worker, 1);
-        tenant.usage.refund(unused, held.amounts, tenant.spec, prices, halfLifeMillis);
+        tenant.usage.refund(unused, held.amounts, halfLifeMillis);
+        tenant.line.forEach(payer -> payer.refundBudgets(job.user(), unused, prices));
         users.refund(job, worker, unused.fromAt());
         tenant.meters.computeIfPresent(unused.gpuType(), (_, one) -> one.refund(prices, unused));
     }
@@ -462,12 +496,12 @@ public final class Tenants {
         return tenant == null ? NOTHING : tenant.held;
     }
 
-    /// {@return what jobs of other queues hold that name this one as partition or QOS; read only}
-    public Held guests(String queue) {
-        return find(queue) instanceof Tenant tenant ? tenant.guests : NOTHING;
+    /// {@return what the queue's limits on GPUs and jobs count; read only}
+    public Held counted(String queue) {
+        return find(queue) instanceof Tenant tenant ? tenant.counted : NOTHING;
     }
 
-    /// {@return what one user's jobs hold in the queue, guests included; read only}
+    /// {@return the same for one user}
     public Held held(String queue, String user) {
         Tenant tenant = find(queue);
         return tenant == null ? NOTHING : tenant.byUser.getOrDefault(user, NOTHING);
@@ -483,6 +517,7 @@ public final class Tenants {
     public RunningJobs idle() {
         if (idle == null) {
             var empty = new RunningJobs();
+            empty.tenants().tree.setNested(tree.isNested());
             queues.values().forEach(tenant -> empty.tenants().define(tenant.spec));
             idle = empty;
         }
@@ -519,6 +554,9 @@ public final class Tenants {
         for (String queue : JobQueues.of(job)) {
             latest = Math.max(latest, find(queue) instanceof Tenant tenant ? tenant.version : 0);
         }
+        for (QueueSpec queue : withLimit == 0 ? List.<QueueSpec>of() : tree.limiting(job)) {
+            latest = Math.max(latest, tenant(queue.name()).version);
+        }
         return latest;
     }
 
@@ -533,21 +571,21 @@ public final class Tenants {
     }
 
     private @Nullable Tenant find(String queue) {
-        return byName.get(queue);
+        return tree.find(queue);
     }
 
     private Tenant tenant(String queue) {
         Tenant found = find(queue);
-        if (found == null) {
-            found = new Tenant(new QueueSpec(queue, false));
+        if (found == null || !found.isQueue) {
+            found = tree.add(queue);
+            found.isQueue = true;
             queues.put(queue, found);
-            byName.put(queue, found);
             holdInLayout(queue, 0);
         }
         return found;
     }
 
     public boolean isPaused(String queue) {
-        return paused > 0 && spec(queue).paused();
+        return paused > 0 && tree.pausedBy(queue).isPresent();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.scheduler.running;
 
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
@@ -27,8 +28,8 @@ import java.util.List;
 /// Worked example: a half-life of 1 h. A queue holds 8 GPUs for an hour: its average is 4. It holds
 /// nothing for another hour: 2.
 ///
-/// What is spent is exact: GPUs times the time they were held since the window began. Windows of
-/// length `w` begin at the multiples of `w` since the epoch.
+/// What is spent is exact: GPUs times the time they were held since the window began. It includes
+/// the queues below; the average does not.
 ///
 /// Mutable, one writer.
 final class Usage {
@@ -43,6 +44,10 @@ final class Usage {
     /// {@return whether nothing was ever held}
     boolean isNone() {
         return at == 0;
+    }
+
+    long at() {
+        return at;
     }
 
     /// {@return whether everything up to this time is counted}
@@ -103,7 +108,13 @@ final class Usage {
         if (!queue.hasBudget() || at == 0) {
             return 0;
         }
-        long began = now - Math.floorMod(now, queue.budgetWindowMillis());
+        return spentAt(now, queue.budgetWindowMillis(), at, spent, heldGpuMilli);
+    }
+
+    /// {@return the same for an account that had spent so much at a time, and has held so much
+    /// since}
+    static long spentAt(long now, long window, long at, long spent, long heldGpuMilli) {
+        long began = BudgetWindow.start(window, now);
         return at < began
                 ? heldGpuMilli * (now - began)
                 : spent + heldGpuMilli * Math.max(0, now - at);
@@ -127,13 +138,14 @@ final class Usage {
         return sum;
     }
 
-    /// Takes back what was counted for a holding; to be called after [#settle].
-    ///
-    /// @param held its amounts, in the order of the averages
-    void refund(Holding unused, long[] held, QueueSpec queue, Prices prices, long halfLifeMillis) {
-        long millis = at - unused.fromAt();
+    /// Takes back what a holding has spent; to be called after [#settle].
+    void refund(Holding unused, QueueSpec queue, Prices prices) {
         if (queue.hasBudget()) {
-            long inWindow = Math.min(millis, Math.floorMod(at, queue.budgetWindowMillis()));
+            long inWindow =
+                    at
+                            - Math.max(
+                                    unused.fromAt(),
+                                    BudgetWindow.start(queue.budgetWindowMillis(), at));
             spent = Math.max(0, spent - unused.gpuMilli() * inWindow);
         }
         if (queue.limits().hasBudget()) {
@@ -141,8 +153,14 @@ final class Usage {
             spentMicroDollars =
                     Math.max(0, spentMicroDollars - prices.cost(inWindow, at).microDollars());
         }
+    }
+
+    /// Takes back what a holding has added to the averages; to be called after [#settle].
+    ///
+    /// @param held its amounts, in the order of the averages
+    void refund(Holding unused, long[] held, long halfLifeMillis) {
         if (halfLifeMillis > 0) {
-            long factor = HalfLife.factor(millis, halfLifeMillis);
+            long factor = HalfLife.factor(at - unused.fromAt(), halfLifeMillis);
             for (int i = 0; i < averages.length; i++) {
                 long amount = held[i] << SHIFT;
                 averages[i] = Math.max(0, averages[i] - amount + HalfLife.times(amount, factor));
@@ -165,7 +183,7 @@ final class Usage {
         for (long average : averages) {
             copy.add(average);
         }
-        return new UsageImage(queue, at, copy, spent, spentMicroDollars, List.of());
+        return new UsageImage(queue, at, copy, spent, spentMicroDollars, List.of(), List.of());
     }
 
     /// Takes over what a copy says.

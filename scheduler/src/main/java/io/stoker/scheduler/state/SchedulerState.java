@@ -111,9 +111,27 @@ public record SchedulerState(
         long tiers = running.tenants().tiersVersion();
         running.tenants().define(queue);
         followTiers(tiers);
-        pending.tellUsersApart(
-                queue.name(), queue.limitsUsers() || running.tenants().hasBudget(queue.name()));
+        followLimits(queue.name());
         pending.ownOrder(queue.name(), queue.order());
+    }
+
+    /// Says whether a queue's limits, budgets and pause bind the queues below it.
+    public void setNestedLimits(boolean nested) {
+        if (running.tenants().tree().isNested() != nested) {
+            running.tenants().setNested(nested, running.byExpectedEnd());
+            running.tenants().queues().forEach(this::followLimits);
+        }
+    }
+
+    private void followLimits(String top) {
+        Tenants tenants = running.tenants();
+        tenants.subtree(top)
+                .forEach(queue ->
+                        pending.tellUsersApart(
+                                queue,
+                                tenants.hasBudget(queue)
+                                        || tenants.tree().limiting(queue).stream()
+                                                .anyMatch(QueueSpec::limitsUsers)));
     }
 
     private void followTiers(long versionBefore) {
@@ -198,6 +216,7 @@ public record SchedulerState(
         long tiers = running.tenants().tiersVersion();
         running.tenants().forget(queue);
         followTiers(tiers);
+        followLimits(queue);
         pending.tellUsersApart(queue, false);
         pending.ownOrder(queue, "");
     }

@@ -273,6 +273,11 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public List<QueueUse> bindingUses(String queue) {
+        return caller.identity().uses(queue) ? all.bindingUses(queue) : List.of();
+    }
+
+    @Override
     public Optional<QueueUse> queueUse(String queue) {
         return caller.identity().uses(queue) ? all.queueUse(queue) : Optional.empty();
     }

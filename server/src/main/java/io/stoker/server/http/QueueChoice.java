@@ -5,6 +5,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.JobChanges;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueueAdmission;
+import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.server.view.Views;
 import io.stoker.spec.sbatch.OptionVariables;
@@ -186,8 +187,10 @@ public record QueueChoice(Views views, Consumer<String> warn) {
                         && find(queue)
                                 .filter(one ->
                                         !one.hasQuota()
-                                                && !one.hasBudget()
-                                                && !one.limits().hasBudget())
+                                                && views.bindingUses(one.name()).stream()
+                                                        .noneMatch(use ->
+                                                                QueueSettings.hasBudget(
+                                                                        use.queue())))
                                 .isPresent();
     }
 

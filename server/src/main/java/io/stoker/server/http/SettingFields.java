@@ -69,7 +69,8 @@ public final class SettingFields {
             case SWITCH, BUDGET_MODE -> fields.truth(name).map(String::valueOf);
             case COUNT, JOBS, GPUS, MEMORY, NETWORK, CORES ->
                     stored(fields.whole(name, row.min(), row.max()), 1);
-            case GPU_TIME, DURATION -> stored(fields.thousandths(name, row.min(), row.max()), 1);
+            case GPU_TIME, DURATION, WINDOW ->
+                    stored(fields.thousandths(name, row.min(), row.max()), 1);
             case DOLLARS -> stored(fields.thousandths(name, 0, row.max() / 1_000), 1_000);
             case PRIORITY, HOSTS, IDLE_ACTION -> text(row, name, fields);
             case MEMBERS ->

@@ -4,6 +4,7 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import io.stoker.model.JobState;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.server.view.Views;
 import java.lang.ref.SoftReference;
@@ -109,7 +110,7 @@ final class JobGauges {
         kept = new SoftReference<>(counts);
         clear();
         for (QueueSpec queue : views.queues()) {
-            info(queue);
+            info(queue, views);
             if (!counts.byQueue.containsKey(queue.name())) {
                 show(queue.name(), new JobCounts.Sums(), now);
             }
@@ -159,12 +160,14 @@ final class JobGauges {
         }
     }
 
-    private void info(QueueSpec queue) {
-        int slash = queue.name().lastIndexOf('/');
-        String parent = slash < 0 ? "" : queue.name().substring(0, slash);
-        int first = queue.name().indexOf('/');
-        String root = first < 0 ? queue.name() : queue.name().substring(0, first);
-        queueInfo.add(queue.name(), parent, root, Boolean.toString(queue.paused()));
+    private void info(QueueSpec queue, Views views) {
+        String parent = QueuePath.parent(queue.name());
+        String root = QueuePath.upward(queue.name()).getLast();
+        queueInfo.add(
+                queue.name(),
+                parent,
+                root,
+                Boolean.toString(views.pausedBy(queue.name()).isPresent()));
     }
 
     private void show(String queue, JobCounts.Sums sums, long now) {

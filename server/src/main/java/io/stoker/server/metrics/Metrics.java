@@ -26,6 +26,7 @@ public final class Metrics implements AutoCloseable {
     private final ClusterGauges gauges;
     private final ScalingMeters scaling;
     private final CostMetrics costs;
+    private final LimitMetrics limits;
     private final ExpiryMetrics expiry;
     private final DiskMetrics disks;
     private final AutoCloseable subscription;
@@ -45,6 +46,7 @@ public final class Metrics implements AutoCloseable {
         HealthMetrics.register(registry, controller.views());
         scaling = new ScalingMeters(registry);
         costs = new CostMetrics(registry);
+        limits = new LimitMetrics(registry);
         Info.builder()
                 .name("stoker_build_info")
                 .help("What runs here")
@@ -98,6 +100,7 @@ public final class Metrics implements AutoCloseable {
             gauges.look(controller);
             scaling.look(controller.views(), controller.now());
             costs.look(controller.views(), controller.now());
+            limits.look(controller.views(), controller.now());
             snapshots = registry.scrape();
         } finally {
             scraping.unlock();

@@ -92,7 +92,7 @@ final class ReasonCounts {
                     byQueue,
                     one.job,
                     groupOf(one).jobs,
-                    () -> WaitReasons.ofShape(one.job, queues, cycle));
+                    () -> WaitReasons.ofShape(one.job, queues, cycle, views.featureLevel()));
         }
         return byQueue;
     }

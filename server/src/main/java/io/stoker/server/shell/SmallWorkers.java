@@ -12,6 +12,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.JobChanges;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.server.port.Controller.OverloadedException;
 import java.util.HashMap;
@@ -169,14 +170,17 @@ final class SmallWorkers {
     private static long concurrentTasks(
             JobSpec job, ArrayRules array, Function<String, @Nullable QueueSpec> queues) {
         long tasks = within(array.count(), array.throttle(), 1);
-        for (String name : JobQueues.of(job)) {
+        for (String name :
+                JobQueues.of(job).stream()
+                        .flatMap(own -> QueuePath.upward(own).stream())
+                        .toList()) {
             if (queues.apply(name) instanceof QueueSpec queue) {
                 long gpuMilli = job.gpuMilliOf(job.leastWorkers());
                 tasks = within(tasks, queue.maxJobsRunning(), 1);
                 tasks = within(tasks, queue.maxJobsPerUser(), 1);
                 tasks = within(tasks, queue.maxGpuMilli(), gpuMilli);
                 tasks = within(tasks, queue.maxGpuMilliPerUser(), gpuMilli);
-                if (name.equals(job.queue())) {
+                if (QueuePath.isWithin(job.queue(), name)) {
                     tasks = within(tasks, queue.limits().maxMemoryMib(), job.worker().memoryMib());
                 }
             }

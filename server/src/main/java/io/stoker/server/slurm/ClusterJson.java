@@ -50,7 +50,9 @@ record ClusterJson(Views views, String user) {
         return new JsonTree()
                 .put("name", queue.name())
                 .put("cluster", "stoker")
-                .put("partition.state", List.of(queue.paused() ? "DOWN" : "UP"))
+                .put(
+                        "partition.state",
+                        List.of(views.pausedBy(queue.name()).isPresent() ? "DOWN" : "UP"))
                 .put(
                         "flags",
                         queue.name().equals(NodeWords.defaultPartition(views, user))

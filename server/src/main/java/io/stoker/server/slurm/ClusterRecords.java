@@ -72,7 +72,7 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                         .formatted(NodeWords.tier(queue)),
                 "State=%s TotalCPUs=%d TotalNodes=%d"
                         .formatted(
-                                queue.paused() ? "DOWN" : "UP",
+                                views.pausedBy(queue.name()).isPresent() ? "DOWN" : "UP",
                                 nodes.stream().mapToLong(NodeWords::cores).sum(),
                                 nodes.size()),
                 "DefMemPerNode=UNLIMITED MaxMemPerNode=UNLIMITED",

@@ -279,7 +279,7 @@ record NodeLines(Views views, String defaultQueue, TimeStyle style) {
         for (NodeImage node : nodes) {
             Line alone =
                     new Line(
-                            queue,
+                            queue.withPaused(views.pausedBy(queue.name()).isPresent()),
                             queue.name().equals(defaultQueue),
                             views.admission(queue.name()),
                             style,
@@ -294,7 +294,7 @@ record NodeLines(Views views, String defaultQueue, TimeStyle style) {
         return alike.values().stream()
                 .map(some ->
                         new Line(
-                                queue,
+                                queue.withPaused(views.pausedBy(queue.name()).isPresent()),
                                 queue.name().equals(defaultQueue),
                                 views.admission(queue.name()),
                                 style,

@@ -26,6 +26,8 @@ import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeTestStatus;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.power.PowerBudget;
+import io.stoker.model.queue.JobQueues;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.service.HeldName;
 import io.stoker.model.service.Service;
@@ -127,6 +129,7 @@ final class StateImages {
                 touchedQueues.addAll(queues.keySet());
                 touchedResources.add(e.subject());
             }
+            case Event.FeatureLevelRaised _ -> touchedQueues.addAll(queues.keySet());
             case PowerEvent _ -> touchedPower = true;
             case AccessEvent _ -> touchedAccess = true;
             case Event.ClusterEvent _ -> touchedQueues.addAll(queues.keySet());
@@ -143,30 +146,30 @@ final class StateImages {
                         && JobAccounts.needsAccount(job.spec())) {
                     touchedResources.add(Subject.of(UserId.KIND, job.spec().user()));
                 }
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchQueuesOf(e.jobId(), state);
                 Collection<Integer> changed =
                         e.workers().size() > NODES_PER_UPDATE ? laterNodes : touchedNodes;
                 e.workers().forEach(worker -> changed.add(worker.nodeId()));
             }
             case Event.GangGrown e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchQueuesOf(e.jobId(), state);
                 e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
             }
             case PodEvent.JobReshaped e ->
                     touchedQueues.addAll(List.of(e.queueBefore(), e.spec().queue()));
             case UseEvent.WorkerGrown e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchQueuesOf(e.jobId(), state);
                 touchedNodes.add(e.to().nodeId());
             }
             case PodEvent.WorkerMoved e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchQueuesOf(e.jobId(), state);
                 touchedNodes.addAll(List.of(e.fromNodeId(), e.to().nodeId()));
             }
             case Event.QueueOfJobChanged _ -> touchedQueues.addAll(queues.keySet());
             case Event.CheckpointReported _, Event.JobFinished _ ->
-                    state.queueOf(event.jobId()).ifPresent(touchedQueues::add);
+                    touchQueuesOf(event.jobId(), state);
             case Event.AllocationReleased e -> {
-                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchQueuesOf(e.jobId(), state);
                 touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));
             }
             default -> {}
@@ -177,7 +180,16 @@ final class StateImages {
         return resources.computeIfAbsent(kind, _ -> new ConcurrentSkipListMap<>());
     }
 
+    private void touchQueuesOf(long jobId, ClusterState state) {
+        if (state.jobs().get(jobId) instanceof Job job) {
+            touchedQueues.addAll(JobQueues.of(job.spec()));
+        }
+    }
+
     private void showUses(ClusterState state) {
+        for (String name : List.copyOf(touchedQueues)) {
+            touchedQueues.addAll(QueuePath.upward(name));
+        }
         for (String name : touchedQueues) {
             if (queues.containsKey(name)) {
                 uses.put(name, state.scheduling().use(name));

@@ -24,6 +24,7 @@ import io.stoker.model.image.FaultImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.StateImage;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.measure.WorkerTotal;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.policy.PolicySpec;
@@ -470,12 +471,14 @@ public final class ViewStore implements Views {
 
     @Override
     public Optional<QueueSpec> sourceOf(InheritedSetting setting, String queue) {
-        return setting.source(queue, shown.queues::get);
+        return has(ClusterFeature.NESTED_LIMITS)
+                ? setting.binding(queue, shown.queues::get)
+                : setting.source(queue, shown.queues::get);
     }
 
     @Override
     public QueueAdmission admission(String queue) {
-        return QueueAdmission.of(queue, shown.queues::get).at(featureLevel());
+        return QueueAdmission.of(queue, shown.queues::get, featureLevel());
     }
 
     @Override

@@ -32,6 +32,7 @@ import io.stoker.model.power.PowerBudget;
 import io.stoker.model.queue.InheritedSetting;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueueAdmission;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.model.schedule.ScheduleImage;
@@ -170,6 +171,22 @@ public interface Views {
 
     /// {@return what a queue uses; empty when there is no such queue}
     Optional<QueueUse> queueUse(String queue);
+
+    /// {@return the same for a queue and those above whose limits bind it, the nearest first}
+    default List<QueueUse> bindingUses(String queue) {
+        return QueuePath.binding(queue, featureLevel()).stream()
+                .flatMap(name -> queueUse(name).stream())
+                .toList();
+    }
+
+    /// {@return the nearest paused queue among those}
+    default Optional<String> pausedBy(String queue) {
+        return bindingUses(queue).stream()
+                .map(QueueUse::queue)
+                .filter(QueueSpec::paused)
+                .map(QueueSpec::name)
+                .findFirst();
+    }
 
     /// {@return what users hold and held recently; empty without the policy `userShare`}
     Map<UserAccounts.Key, UserUse> userUses();

@@ -9,6 +9,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.pool.Pool;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.cost.BetterHours;
@@ -67,7 +68,7 @@ public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec>
                 return resuming.get();
             }
         }
-        return ofShape(job, queues, views.lastCycle());
+        return ofShape(job, queues, views.lastCycle(), views.featureLevel());
     }
 
     /// {@return whether nothing in the job's image comes before [#ofShape]} A pool or a cycle may
@@ -85,10 +86,14 @@ public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec>
     }
 
     public static PendingReason ofShape(
-            JobImage job, Map<String, QueueSpec> queues, Optional<CycleReport> lastCycle) {
-        QueueSpec queue = queues.get(job.spec().queue());
-        if (queue != null && queue.paused()) {
-            return new PendingReason.QueuePaused(queue.name());
+            JobImage job,
+            Map<String, QueueSpec> queues,
+            Optional<CycleReport> lastCycle,
+            int featureLevel) {
+        for (String name : QueuePath.binding(job.spec().queue(), featureLevel)) {
+            if (queues.get(name) instanceof QueueSpec queue && queue.paused()) {
+                return new PendingReason.QueuePaused(name);
+            }
         }
         return lastCycle
                 .flatMap(cycle -> cycle.reasonFor(job.id(), job.spec(), job.avoidNodes()))

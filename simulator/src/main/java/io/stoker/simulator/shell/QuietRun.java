@@ -6,6 +6,7 @@ import io.stoker.model.image.StateImage;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.scheduler.CycleReport;
+import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.simulator.fleet.SimulatedFleet;
 import io.stoker.simulator.fleet.Timers;
@@ -137,7 +138,8 @@ final class QuietRun {
                     PendingReason.UserLimit _,
                     PendingReason.QueueQuota _,
                     PendingReason.QueuePaused _,
-                    PendingReason.BudgetExhausted _ ->
+                    PendingReason.BudgetExhausted _,
+                    LimitReached.UserBudget _ ->
                     false;
             default -> true;
         };

@@ -1,6 +1,7 @@
 package io.stoker.spec.document;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.measure.IdleAction;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.policy.PriorityClass;
@@ -37,6 +38,10 @@ public final class SettingText {
             case GPU_TIME -> scaled(row, text, HOUR_MILLIS, 9);
             case DOLLARS -> scaled(row, text, DOLLAR_MICROS, 6);
             case DURATION -> stored(Quantities.durationMillis(text, Quantities.MAX_MILLIS));
+            case WINDOW ->
+                    text.equals(BudgetWindow.MONTH_WORD)
+                            ? Optional.of(Long.toString(BudgetWindow.MONTH))
+                            : stored(Quantities.durationMillis(text, Quantities.MAX_MILLIS));
             case MEMORY -> stored(Quantities.memoryMib(text));
             case NETWORK -> stored(Quantities.networkMbps(text));
             case CORES -> stored(Quantities.cpuMilli(text));
@@ -68,6 +73,7 @@ public final class SettingText {
                     case GPU_TIME -> "GPU-hours such as 100 or 0.5";
                     case DOLLARS -> "dollars such as 500 or 0.5";
                     case DURATION -> "a duration such as 90s, 2h30m, 3d or 1-12:00:00";
+                    case WINDOW -> "month or a duration such as 24h or 7d";
                     case MEMORY -> "a size such as 512Gi";
                     case NETWORK -> "a rate such as 400Gbps";
                     case CORES -> "a number of cores such as 64";
@@ -94,6 +100,10 @@ public final class SettingText {
             case GPU_TIME -> divided(value, HOUR_MILLIS);
             case DOLLARS -> divided(value, DOLLAR_MICROS);
             case DURATION -> Quantities.durationText(Long.parseLong(value));
+            case WINDOW ->
+                    Long.parseLong(value) == BudgetWindow.MONTH
+                            ? BudgetWindow.MONTH_WORD
+                            : Quantities.durationText(Long.parseLong(value));
             case MEMORY -> value + "Mi";
             case NETWORK -> value + "Mbit";
             case MEMBERS, HOSTS -> value.replace('\n', ',');
@@ -123,6 +133,7 @@ public final class SettingText {
                 switch (row.unit()) {
                     case GPUS, JOBS, GPU_TIME, DOLLARS, DURATION, MEMORY, NETWORK, CORES ->
                             row.min() < 0 ? new Word("any", "-1") : new Word("none", "0");
+                    case WINDOW -> new Word("none", "0");
                     case PRIORITY -> new Word("none", "");
                     case MEMBERS -> new Word("any", "");
                     case POLICY -> new Word("cluster", "");

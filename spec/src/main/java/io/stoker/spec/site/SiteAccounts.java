@@ -182,6 +182,9 @@ final class SiteAccounts {
                         .ifPresent(above -> lines.addFirst(above.line()));
             }
             queue.inheritedLimits(lines);
+            if (account.path().contains("/")) {
+                queue.keepOwnMaxima();
+            }
             boolean parent =
                     accounts.values().stream()
                             .anyMatch(other -> other.path().startsWith(account.path() + "/"));

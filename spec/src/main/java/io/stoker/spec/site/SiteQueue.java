@@ -140,7 +140,7 @@ final class SiteQueue {
                                         "Shares"));
     }
 
-    /// @param parent whether accounts lie below it, which only a quota covers
+    /// @param parent whether accounts lie below it
     void limitsOfAccount(SiteLine line, boolean parent) {
         count(line, "--max-jobs", "GrpJobs");
 
@@ -161,19 +161,21 @@ final class SiteQueue {
                     line.note(Kind.LIMIT, BUDGET_NOTE, "GrpTRESMins");
                 });
         if (parent) {
-            noteAccountsBelow(line);
+            String stricter =
+                    "it counts a user's jobs in the accounts below too, and they cannot raise it";
+            line.note(Kind.LIMIT, stricter, JOBS);
+            line.note(Kind.LIMIT, stricter, GPUS);
         }
     }
 
-    private static void noteAccountsBelow(SiteLine line) {
-        String leftOut = "left out for the accounts below, which need limits of their own";
-        line.note(Kind.LIMIT, leftOut, "GrpJobs");
-        line.note(Kind.LIMIT, leftOut + "; for its own jobs " + BUDGET_NOTE, "GrpTRESMins");
-        if (line.take("GrpTRES").filter(text -> !text.matches("gres/gpu=[1-9]\\d*")).isPresent()) {
-            line.note(
-                    Kind.LIMIT,
-                    "left out in part: only gres/gpu without a type and above 0 binds for the accounts below; mem and gres/gpu=0 bind for its own jobs",
-                    "GrpTRES");
+    /// An account below another has its own copy of these, which may be higher.
+    void keepOwnMaxima() {
+        String own =
+                Stream.of("max-time", "max-waiting-per-user")
+                        .filter(one -> has("--" + one))
+                        .collect(Collectors.joining(","));
+        if (!own.isEmpty()) {
+            set("--no-inherit", own);
         }
     }
 
@@ -229,6 +231,7 @@ final class SiteQueue {
         return QueueSettings.TABLE.rows().stream()
                 .filter(row ->
                         row.option().equals(option)
+                                && !option.equals("--no-inherit")
                                 && (row.inPlan() || option.equals("--priority")))
                 .map(row -> row.experimentKey() + ": " + value.replace("/", ", budgetWindow: "));
     }

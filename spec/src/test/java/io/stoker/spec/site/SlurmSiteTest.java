@@ -84,25 +84,23 @@ class SlurmSiteTest {
     }
 
     @Test
-    void eachLimitThatMissesTheAccountsBelowIsListed() throws IOException {
+    void anAccountMayRaiseAMaximumButNotALimitPerUser() throws IOException {
         Files.writeString(
                 folder.resolve("hill.cfg"),
                 """
-                Account - 'lab':GrpJobs=5:GrpTRES=gres/gpu=12,mem=9G:GrpTRESMins=gres/gpu=600
-                Account - 'closed':GrpTRES=gres/gpu=0
+                Account - 'lab':GrpJobs=5:MaxJobs=2:MaxWall=60
                 Parent - 'lab'
-                Account - 'vision':GrpJobs=2:GrpTRES=mem=1G:GrpTRESMins=gres/gpu=60
-                Parent - 'closed'
-                Account - 'old'
+                Account - 'vision':MaxWall=120
                 """);
-        assertThat(SlurmSite.read(folder).leftOut())
+        SlurmSite site = SlurmSite.read(folder);
+
+        assertThat(site.files().get(SlurmSite.SCRIPT).replace("'", ""))
+                .contains("--max-time 120m --max-jobs-per-user 2 --no-inherit max-time");
+        assertThat(site.leftOut())
                 .filteredOn(line -> line.contains("accounts below"))
-                .map(line -> line.substring("limit: ".length(), line.indexOf('=')))
-                .containsExactly(
-                        "hill.cfg:1: GrpJobs",
-                        "hill.cfg:1: GrpTRES",
-                        "hill.cfg:1: GrpTRESMins",
-                        "hill.cfg:2: GrpTRES");
+                .singleElement()
+                .asString()
+                .contains("hill.cfg:1: MaxJobs");
     }
 
     @Test

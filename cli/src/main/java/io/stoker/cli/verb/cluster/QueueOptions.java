@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /// What a queue is allowed, as options.
 final class QueueOptions {
     private static final Pattern BUDGET =
-            Pattern.compile("(\\d{1,9}(?:\\.\\d{1,6})?)/(\\d{1,5}(?:\\.\\d{1,3})?[hd])");
+            Pattern.compile("(\\d{1,9}(?:\\.\\d{1,6})?)/(\\d{1,5}(?:\\.\\d{1,3})?[hd]|month)");
 
     private QueueOptions() {}
 
@@ -68,7 +68,7 @@ final class QueueOptions {
         Matcher matcher = BUDGET.matcher(text.equals("none") ? "0/0h" : text);
         if (!matcher.matches()) {
             throw CliFailure.usage(
-                    "%s: expected %s and a window such as 100/24h or 5000/7d, or none; found %s"
+                    "%s: expected %s and a window such as 100/24h, 5000/7d or 200/month, or none; found %s"
                             .formatted(
                                     row.option(),
                                     row.unit() == SettingUnit.DOLLARS ? "dollars" : "GPU-hours",

@@ -27,7 +27,11 @@ final class QueueText {
                 "queue %s is %s, weight %s"
                         .formatted(
                                 queue.metadata().name(),
-                                spec.paused() ? "paused" : "open",
+                                spec.paused()
+                                        ? "paused"
+                                        : status.pausedBy() == null
+                                                ? "open"
+                                                : "paused by queue " + status.pausedBy(),
                                 spec.weight()));
         if (spec.owns() != null && !spec.owns().equals("none")) {
             lines.add("  owns     " + spec.owns());
@@ -79,6 +83,7 @@ final class QueueText {
                                     status.dollarsRefillAt(),
                                     mode));
         }
+        lines.addAll(NestedLimitText.lines(queue, mode));
         if (spec.maxMemoryMib() > 0) {
             lines.add(
                     "  memory   %d of %d MiB"
@@ -112,6 +117,7 @@ final class QueueText {
                                                         ReasonText.gpus(status.pendingGpuMilli()),
                                                         "GPU")
                                                 + " requested)"));
+        NestedLimitText.subtree(status).ifPresent(lines::add);
         return lines;
     }
 
@@ -174,7 +180,12 @@ final class QueueText {
                 queue -> queue.metadata().name(),
                 List.of(
                         left("QUEUE", queue -> queue.metadata().name()),
-                        left("STATE", queue -> queue.spec().paused() ? "paused" : "open"),
+                        left(
+                                "STATE",
+                                queue ->
+                                        queue.spec().paused() || queue.status().pausedBy() != null
+                                                ? "paused"
+                                                : "open"),
                         right("GPUS", queue -> Cells.milli(queue.status().heldGpuMilli())),
                         right("QUOTA", QueueText::quotaCell),
                         right("RUNNING", queue -> queue.status().running()),

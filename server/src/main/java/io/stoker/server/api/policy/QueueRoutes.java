@@ -4,6 +4,7 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.policy.InheritedValue;
+import io.stoker.api.policy.LimitUse;
 import io.stoker.api.policy.Queue;
 import io.stoker.api.policy.QueueChange;
 import io.stoker.model.JobState;
@@ -16,6 +17,7 @@ import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.queue.InheritedSetting;
+import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.setting.SettingRow;
@@ -47,7 +49,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/queues`.
 public final class QueueRoutes implements ResourceApi {
@@ -219,6 +223,14 @@ public final class QueueRoutes implements ResourceApi {
         long now = controller.now();
         Load load = loads.getOrDefault(queue.name(), new Load());
         Optional<QueueUse> use = views.queueUse(queue.name());
+        List<LimitUse> limits =
+                views.bindingUses(queue.name()).stream()
+                        .flatMap(one -> LimitUses.of(one, now).stream())
+                        .toList();
+        var spentPerUser = new TreeMap<String, Double>();
+        use.ifPresent(one ->
+                one.spentByUser(now)
+                        .forEach((user, millis) -> spentPerUser.put(user, millis / 1e3)));
         return new Queue.Status(
                 load.pending,
                 load.scheduled,
@@ -243,7 +255,26 @@ public final class QueueRoutes implements ResourceApi {
                 use.map(QueueUse::storageMib).orElse(0L),
                 AdmissionFields.shown(
                         queue.toBuilder().admission(views.admission(queue.name())).build()),
-                inherited(queue));
+                inherited(queue),
+                views.pausedBy(queue.name()).orElse(null),
+                limits.isEmpty() ? null : limits,
+                queue.limits().hasUserBudget() ? spentPerUser : null,
+                subtree(queue.name(), loads));
+    }
+
+    private Queue.@Nullable Subtree subtree(String top, Map<String, Load> loads) {
+        List<Load> within =
+                views.queues().stream()
+                        .filter(one -> QueuePath.isWithin(one.name(), top))
+                        .map(one -> loads.getOrDefault(one.name(), new Load()))
+                        .toList();
+        return within.size() < 2
+                ? null
+                : new Queue.Subtree(
+                        within.stream().mapToInt(one -> one.pending).sum(),
+                        within.stream().mapToInt(one -> one.scheduled).sum(),
+                        within.stream().mapToInt(one -> one.running).sum(),
+                        heldWithin(top, loads));
     }
 
     private List<InheritedValue> inherited(QueueSpec queue) {
@@ -272,7 +303,10 @@ public final class QueueRoutes implements ResourceApi {
     private long borrowed(QueueSpec queue, Map<String, Load> loads) {
         long own = 0;
         for (Map.Entry<String, Load> load : loads.entrySet()) {
-            own += within(load.getKey(), queue.name()) ? load.getValue().ownGpuMilli : 0;
+            own +=
+                    QueuePath.isWithin(load.getKey(), queue.name())
+                            ? load.getValue().ownGpuMilli
+                            : 0;
         }
         long entitled = Math.max(own, quotaWithin(queue.name()));
         return Math.max(0, heldWithin(queue.name(), loads) - entitled);
@@ -281,20 +315,16 @@ public final class QueueRoutes implements ResourceApi {
     private static long heldWithin(String path, Map<String, Load> loads) {
         long held = 0;
         for (Map.Entry<String, Load> load : loads.entrySet()) {
-            held += within(load.getKey(), path) ? load.getValue().heldGpuMilli : 0;
+            held += QueuePath.isWithin(load.getKey(), path) ? load.getValue().heldGpuMilli : 0;
         }
         return held;
     }
 
     private long quotaWithin(String path) {
         return views.queues().stream()
-                .filter(other -> within(other.name(), path))
+                .filter(other -> QueuePath.isWithin(other.name(), path))
                 .mapToLong(QueueSpec::quotaGpuMilli)
                 .sum();
-    }
-
-    private static boolean within(String name, String path) {
-        return name.equals(path) || name.startsWith(path + "/");
     }
 
     /// A queue's jobs in numbers.
@@ -343,7 +373,10 @@ public final class QueueRoutes implements ResourceApi {
                     int milli = worker.allocation().gpuMilli();
                     String owner = owners.get(worker.allocation().nodeId());
                     heldGpuMilli += milli;
-                    ownGpuMilli += owner != null && within(job.spec().queue(), owner) ? milli : 0;
+                    ownGpuMilli +=
+                            owner != null && QueuePath.isWithin(job.spec().queue(), owner)
+                                    ? milli
+                                    : 0;
                 }
             }
         }

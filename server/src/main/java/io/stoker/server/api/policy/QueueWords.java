@@ -4,6 +4,7 @@ import static io.stoker.model.queue.QueueSettings.TABLE;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;
+import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.event.Event;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.setting.SettingRow;
@@ -74,16 +75,17 @@ final class QueueWords {
                                                     ? JobSpec.NORMAL_PRIORITY
                                                     : Integer.parseInt(value)));
             case MEMBERS, HOSTS -> value.lines().toList().toString();
-            case BUDGET_MODE, COUNT, IDLE_ACTION, SELECTOR, POLICY, TEXT ->
+            case BUDGET_MODE, COUNT, IDLE_ACTION, WINDOW, SELECTOR, POLICY, TEXT ->
                     SettingText.format(row, value);
         };
     }
 
     private static String budget(QueueSpec queue, SettingRow row, String format, double unit) {
+        long window = Long.parseLong(TABLE.get(queue, TABLE.row(row.windowKey())));
         return String.format(
                 Locale.ROOT,
-                format + " every %.2f h",
+                format + (window == BudgetWindow.MONTH ? " every month" : " every %.2f h"),
                 Long.parseLong(TABLE.get(queue, row)) / unit,
-                Long.parseLong(TABLE.get(queue, TABLE.row(row.windowKey()))) / 3_600_000.0);
+                window / 3_600_000.0);
     }
 }

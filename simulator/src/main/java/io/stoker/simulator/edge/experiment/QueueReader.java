@@ -4,6 +4,7 @@ import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.setting.SettingRow;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
@@ -99,21 +100,23 @@ final class QueueReader {
         }
     }
 
-    /// Without `dollarWindow`, `budgetWindow` serves a budget in dollars too.
+    /// `budgetWindow` serves each budget that has no window of its own.
     private static void shareWindow(Section fields, Map<String, String> values) {
-        if (values.getOrDefault("budgetDollars", "0").equals("0")
-                || values.containsKey("dollarWindowSeconds")) {
-            return;
-        }
         String window = values.getOrDefault("budgetWindowSeconds", "0");
-        if (window.equals("0")) {
-            throw new ExperimentException(
-                    fields.at("budgetDollars"),
-                    "budgetDollars: expected budgetWindow beside it, such as 7d");
-        }
-        values.put("dollarWindowSeconds", window);
-        if (!values.containsKey("budgetGpuSeconds")) {
-            values.remove("budgetWindowSeconds");
+        for (String key : List.of("budgetDollars", "budgetPerUserGpuSeconds")) {
+            SettingRow row = QueueSettings.TABLE.row(key);
+            if (values.getOrDefault(key, "0").equals("0") || values.containsKey(row.windowKey())) {
+                continue;
+            }
+            if (window.equals("0")) {
+                throw new ExperimentException(
+                        fields.at(row.experimentKey()),
+                        row.experimentKey() + ": expected budgetWindow beside it, such as 7d");
+            }
+            values.put(row.windowKey(), window);
+            if (!values.containsKey("budgetGpuSeconds")) {
+                values.remove("budgetWindowSeconds");
+            }
         }
     }
 
