@@ -8,6 +8,7 @@ import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.FaultImage;
+import io.stoker.model.image.JobAge;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.Roster;
@@ -63,6 +64,9 @@ final class ImageCodec {
                         .setAccount(encode(job.account()))
                         .setKeptMillis(job.keptMillis())
                         .setReleasedAt(job.releasedAt())
+                        .setEarnedMillis(job.age().earnedMillis())
+                        .setArrivedAt(job.age().arrivedAt())
+                        .setRaisedBy(job.age().raisedBy())
                         .setRetriesSince(job.retriesSince());
         for (Allocation worker : job.claim()) {
             record.addClaim(WordsCodec.encode(worker));
@@ -124,7 +128,13 @@ final class ImageCodec {
                         record.getCancelSource(),
                         legacySource(decode(record.getState()), record.getMessage())),
                 record.getReleasedAt(),
-                UseCodec.decode(record.getMeasured()));
+                UseCodec.decode(record.getMeasured()),
+                age(record));
+    }
+
+    private static JobAge age(JobRecord record) {
+        var age = new JobAge(record.getEarnedMillis(), record.getArrivedAt(), record.getRaisedBy());
+        return age.equals(JobAge.NONE) ? JobAge.NONE : age;
     }
 
     private static CancelSource legacySource(JobState state, String message) {

@@ -18,6 +18,7 @@ import io.stoker.model.health.Reliability;
 import io.stoker.model.image.AccessImage;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.FaultImage;
+import io.stoker.model.image.JobAge;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.Roster;
@@ -159,7 +160,8 @@ final class RandomStates extends RandomCluster {
                         : new Cost(number(), number(), number(), number(), number(), number()),
                 LegacyCodes.cancel(one(JobState.values()) == JobState.CANCELLED, text(0, 40)),
                 0,
-                MeasuredUse.NONE);
+                MeasuredUse.NONE,
+                JobAge.NONE);
     }
 
     private Checkpoints checkpoints() {

@@ -183,7 +183,7 @@ final class JobTrial {
         // A learned order, or a queue's own, ranks by all shapes in line.
         if (full.isPresent()
                 && shape.placed().passed() == 0
-                && !queue.hasOwnOrders()
+                && !queue.ranking().hasOwn()
                 && !(queue.order() instanceof LearnedOrder)) {
             demand.park(shape, full.get(), queue.lanes());
         } else {

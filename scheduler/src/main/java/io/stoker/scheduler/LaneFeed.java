@@ -149,7 +149,7 @@ final class LaneFeed {
                         && !draft.mayGrow(realm)
                         && draft.view.kept().isEmpty()
                         && !guard.hearsAll()
-                        && !draft.queue.hasOwnOrders();
+                        && !draft.queue.ranking().hasOwn();
         Map<Lane.Group, List<Feed>> byGroup = new LinkedHashMap<>();
         for (Lane lane : lanes) {
             String queue = lane.queue();
@@ -480,7 +480,7 @@ final class LaneFeed {
                 && !trial.borrowed.isProvisional()
                 && draft.view.kept().isEmpty()
                 && !draft.policy.elastic()
-                && !draft.queue.hasOwnOrders();
+                && !draft.queue.ranking().hasOwn();
     }
 
     /// Asks the guard what may start now, and searches the lane again if that is more than before.

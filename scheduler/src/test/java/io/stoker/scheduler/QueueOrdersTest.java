@@ -205,7 +205,7 @@ class QueueOrdersTest {
         assertThat(standing(shortJob).ownOrder()).isEqualTo("sjf");
         assertThat(started(10)).containsExactly(other, shortJob, longJob);
         state.define(new QueueSpec("short", false));
-        assertThat(state.pending().hasOwnOrders()).isFalse();
+        assertThat(state.pending().ranking().hasOwn()).isFalse();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.generator.Draws;
+import io.stoker.model.image.JobAge;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.policy.PolicySpec;
@@ -221,7 +222,8 @@ class ServiceOrdersTest {
                 Cost.ZERO,
                 LegacyCodes.cancel(state == JobState.CANCELLED, ""),
                 0,
-                MeasuredUse.NONE);
+                MeasuredUse.NONE,
+                JobAge.NONE);
     }
 
     @Test

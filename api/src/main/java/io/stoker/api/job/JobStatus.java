@@ -45,7 +45,7 @@ public record JobStatus(
         int retries,
         int requeues,
         @Timestamp @Nullable String submittedAt,
-        @Timestamp @Nullable String queuedAt,
+        @Doc("when it last became ready to start") @Timestamp @Nullable String queuedAt,
         @Timestamp @Nullable String pausedUntil,
         @Timestamp @Nullable String firstStartedAt,
         @Timestamp @Nullable String startedAt,

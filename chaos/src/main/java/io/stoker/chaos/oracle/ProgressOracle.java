@@ -103,7 +103,7 @@ public final class ProgressOracle {
         return queues.tier(job) > queues.tier(victim)
                 || policy.order().equals("priority")
                         && !policy.preemption().equals(PolicySpec.TIER_PREEMPTION)
-                        && queues.precedes(job, victim)
+                        && queues.knowsOrderOfOneUser()
                         && victim.pending().priority() < job.pending().priority();
     }
 

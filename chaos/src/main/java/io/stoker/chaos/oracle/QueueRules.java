@@ -174,7 +174,7 @@ public record QueueRules(Capacity cluster) {
         return !cluster.state().policy().userShare() && knowsOrderOfOneUser();
     }
 
-    private boolean knowsOrderOfOneUser() {
+    boolean knowsOrderOfOneUser() {
         return List.of("fifo", "priority").contains(cluster.state().policy().order())
                 && cluster.state().queues().values().stream()
                         .allMatch(queue -> queue.order().isEmpty());
@@ -184,6 +184,7 @@ public record QueueRules(Capacity cluster) {
     public boolean precedes(Job first, Job second) {
         PolicySpec policy = cluster.state().policy();
         long older = second.pending().queuedAt() - first.pending().queuedAt();
+        long earlier = second.pending().arrivedAt() - first.pending().arrivedAt();
         long higher = first.pending().priority() - second.pending().priority();
         if (tier(first) != tier(second)) {
             return tier(first) > tier(second);
@@ -192,8 +193,8 @@ public record QueueRules(Capacity cluster) {
             return higher == 0 && hasLighterUser(first, second);
         }
         return knowsOrder()
-                && (policy.order().equals("fifo") || higher == 0
-                                ? older
+                && (policy.order().equals("fifo") || higher == 0 && policy.ageingPerHour() == 0
+                                ? earlier
                                 : higher * HOUR + older * policy.ageingPerHour())
                         > 0;
     }

@@ -62,7 +62,11 @@ final class AttemptDecisions {
         }
         var placed =
                 new Event.GangPlaced(
-                        job.id(), job.attemptCount() + 1, state.nextEpoch(), gang.workers());
+                        job.id(),
+                        job.attemptCount() + 1,
+                        state.nextEpoch(),
+                        gang.workers(),
+                        job.queuedAt());
         return ArrayDecisions.withRecord(state, job.id(), Decision.done(placed));
     }
 

@@ -44,6 +44,8 @@ public final class ArrayEvolver {
         task.releasedAt = array.releasedAt;
         task.heldBy = array.heldBy;
         task.pausedUntil = array.pausedUntil;
+        task.age = array.age;
+        task.ageStopped = array.ageStopped;
         return task;
     }
 
@@ -67,6 +69,7 @@ public final class ArrayEvolver {
             task.released(state);
             task.spec = task.spec.withDependencies(DependencyRules.NONE);
         }
+        JobAges.refresh(state, task);
         state.jobs.put(task);
         state.scheduling.windows().selections().count(task.spec, 1);
         ArrayProgress tasks = tasksOf(task);
@@ -95,10 +98,11 @@ public final class ArrayEvolver {
     }
 
     /// A job got its GPUs.
-    static void placed(Job job) {
+    static void placed(ClusterState state, Job job) {
         if (job.array != null) {
             tasksOf(job).running++;
             tasksOf(job).holding++;
+            JobAges.holdingChanged(state, job.array);
         }
     }
 
@@ -135,7 +139,7 @@ public final class ArrayEvolver {
     }
 
     /// A worker gave back what it held.
-    static void released(Job job, Attempt attempt, GpuTime held) {
+    static void released(ClusterState state, Job job, Attempt attempt, GpuTime held) {
         if (job.array == null) {
             return;
         }
@@ -143,6 +147,7 @@ public final class ArrayEvolver {
         tasks.account = tasks.account.plus(held);
         if (attempt.holding == 0) {
             tasks.holding--;
+            JobAges.holdingChanged(state, job.array);
         }
     }
 

@@ -39,7 +39,7 @@ final class AttemptEvolver {
         job.addAttempt(attempt);
         state.waiting.count(job, -1);
         job.state = JobState.SCHEDULED;
-        ArrayEvolver.placed(job);
+        ArrayEvolver.placed(state, job);
         state.nextEpoch = e.epoch() + 1;
         state.pending.remove(job.id);
         if (job.claimed
@@ -52,6 +52,7 @@ final class AttemptEvolver {
             state.free.stir(); // Jobs that were refused may have the claimed place now.
         }
         JobEvolver.unclaim(state, job);
+        JobAges.placed(state, job);
         state.scheduling.running().placed(job.pending(), e.epoch(), at, e.workers());
         JobEvolver.unpromise(state, job);
         state.waits.refresh(job);

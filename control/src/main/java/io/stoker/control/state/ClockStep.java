@@ -31,6 +31,9 @@ public final class ClockStep {
         for (Attempt attempt : holding) {
             Job job = attempt.workers.getFirst().job;
             shift(attempt, millis);
+            if (attempt.live()) {
+                JobAges.shifted(state, job, millis);
+            }
             StateRestorer.restoreGang(state, job, attempt);
             holders(attempt).forEach(worker -> Ledger.meter(state, worker, 1));
             // The queue and the claims hold the end of the job's last attempt.

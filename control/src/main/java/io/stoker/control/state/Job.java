@@ -10,8 +10,8 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.event.Event;
-import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.AttemptImage;
+import io.stoker.model.image.JobAge;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.level.FeatureLevel;
@@ -44,6 +44,11 @@ public final class Job {
     JobState state = JobState.PENDING;
     String heldBy = "";
     long queuedAt;
+    JobAge age = JobAge.NONE;
+
+    /// Whether its ageing was stopped when [JobAges] last looked.
+    boolean ageStopped;
+
     long pausedUntil;
     int retries;
     int requeues;
@@ -125,13 +130,12 @@ public final class Job {
 
     /// {@return the same, old workers or not}
     public boolean mayWait() {
-        boolean waits =
-                tasks == null ? state == JobState.PENDING : !state.terminal() && tasks.count() > 0;
-        return waits
-                && heldBy.isEmpty()
-                && pausedUntil == 0
-                && spec.dependencies().isNone()
-                && !PodJob.waits(spec);
+        return waits() && !JobImage.blocked(spec, heldBy, pausedUntil);
+    }
+
+    /// {@return whether it, or a task without a record, has yet to get a place}
+    boolean waits() {
+        return tasks == null ? state == JobState.PENDING : !state.terminal() && tasks.count() > 0;
     }
 
     /// {@return whether it stands in the pending queue: a job whose place is kept does not}
@@ -191,7 +195,12 @@ public final class Job {
 
     public PendingJob pending() {
         return new PendingJob(
-                id, asPlanned(), spec.priority(), submittedAt, avoidNodes, progress());
+                id,
+                asPlanned(),
+                spec.priority() + age.raisedBy(),
+                age.since(queuedAt),
+                avoidNodes,
+                progress());
     }
 
     /// What was promised is not taken away again: such a job is not stopped for others.
@@ -201,7 +210,7 @@ public final class Job {
     }
 
     Progress progress() {
-        return Progress.of(account, keptMillis, firstStartedAt, lastEndedAt())
+        return Progress.of(account, keptMillis, firstStartedAt, lastEndedAt(), age.arrivedAt())
                 .withThrashing(thrashing());
     }
 
@@ -262,7 +271,8 @@ public final class Job {
                 cost,
                 cancelSource,
                 releasedAt,
-                measured);
+                measured,
+                age);
     }
 
     /// {@return whether a return to the queue is the first retry of a window}
@@ -375,6 +385,10 @@ public final class Job {
 
     public @Nullable Promise promise() {
         return promise;
+    }
+
+    public long queuedAt() {
+        return queuedAt;
     }
 
     public long submittedAt() {

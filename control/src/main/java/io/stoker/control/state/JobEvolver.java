@@ -118,6 +118,7 @@ final class JobEvolver {
                 e.priority() > job.spec.priority()
                         ? job.spec
                         : marked(state, job, OperatorSetting.PRIORITY, e.by());
+        job.age = job.age.withRaisedBy(0);
         respecify(state, job, spec.withPriority(e.priority()));
     }
 
@@ -152,7 +153,7 @@ final class JobEvolver {
         job.state =
                 job.tasks != null && job.firstStartedAt != 0 ? JobState.RUNNING : JobState.PENDING;
         state.waiting.count(job, 1);
-        job.queuedAt = at;
+        JobAges.reopened(at, job);
         job.finishedAt = 0;
         job.pausedUntil = job.spec.time().beginAt() > at ? job.spec.time().beginAt() : 0;
         job.retries = 0;
@@ -244,10 +245,10 @@ final class JobEvolver {
 
     private static void requeued(ClusterState state, long at, Job job, Event.JobRequeued e) {
         Invariant.require(!job.state.terminal(), "I3: job %d is terminal", job.id, 0);
+        JobAges.requeued(state, at, job);
         state.waiting.count(job, -1);
         job.state = JobState.PENDING;
         state.waiting.count(job, 1);
-        job.queuedAt = at;
         if (job.beginsWindow(e)) {
             job.retriesSince = at;
         }
@@ -341,6 +342,9 @@ final class JobEvolver {
     }
 
     static void reindex(ClusterState state, Job job) {
+        if (JobAges.refresh(state, job)) {
+            state.pending.remove(job.id);
+        }
         boolean listed = state.pending.contains(job.id);
         if (job.listed() && !listed) {
             enqueue(state, job);

@@ -55,7 +55,7 @@ final class Ledger {
         }
         GpuTime held = timeOf(state, job, worker, at);
         job.account = job.account.plus(held);
-        ArrayEvolver.released(job, worker.attempt, held);
+        ArrayEvolver.released(state, job, worker.attempt, held);
         book(state, worker, at, held.held() - held.useful());
         if (at < state.lastAt
                 && !worker.attempt.live()

@@ -108,6 +108,7 @@ public final class StateRestorer {
         job.state = image.state();
         job.heldBy = image.heldBy();
         job.queuedAt = image.queuedAt();
+        job.age = image.age();
         job.pausedUntil = image.pausedUntil();
         job.retries = image.retries();
         job.requeues = image.requeues();
@@ -139,6 +140,10 @@ public final class StateRestorer {
             addAttempt(state, job, attempt);
         }
         state.jobs.put(job);
+        job.ageStopped = JobAges.isStopped(job);
+        if (job.array != null) {
+            job.array.ageStopped = JobAges.isStopped(job.array);
+        }
         if (!job.state.terminal()) {
             state.scheduling.windows().selections().count(job.spec, 1);
         }

@@ -296,7 +296,8 @@ public sealed interface Event
     /// Every worker of a gang holds its GPUs.
     ///
     /// @param attempt counts from 1 and fences off older ones together with `epoch`
-    record GangPlaced(long jobId, int attempt, long epoch, List<Allocation> workers)
+    /// @param queuedAt since when the job was ready to start
+    record GangPlaced(long jobId, int attempt, long epoch, List<Allocation> workers, long queuedAt)
             implements JobEvent {
         public GangPlaced {
             workers = List.copyOf(workers);

@@ -9,6 +9,7 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.feature.PodJob;
 import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.plan.Promise;
 import io.stoker.model.reason.CancelSource;
@@ -22,7 +23,7 @@ import java.util.Optional;
 /// @param state where it stands
 /// @param heldBy who holds it, empty when nobody does
 /// @param submittedAt when it was accepted
-/// @param queuedAt when it last began to wait
+/// @param queuedAt when it last became ready to start, or ceased to be
 /// @param pausedUntil until when it may not start, 0 for no pause
 /// @param retries failures of its own so far
 /// @param requeues all returns to the queue, whatever the cause
@@ -45,6 +46,7 @@ import java.util.Optional;
 /// @param releasedAt when its last hold or dependency ended before its first start; 0 for never,
 ///   and below feature level 15
 /// @param measured as far as it is booked, with that of its tasks
+/// @param age what it keeps from earlier waits
 @RecordBuilder
 public record JobImage(
         long id,
@@ -73,7 +75,8 @@ public record JobImage(
         Cost cost,
         CancelSource cancelSource,
         long releasedAt,
-        MeasuredUse measured) {
+        MeasuredUse measured,
+        JobAge age) {
     public JobImage {
         claim = List.copyOf(claim);
         attempts = List.copyOf(attempts);
@@ -85,6 +88,19 @@ public record JobImage(
         return attempts.isEmpty() || attempts.getLast().endedAt() != 0
                 ? Optional.empty()
                 : Optional.of(attempts.getLast());
+    }
+
+    /// {@return whether something other than a lack of resources would keep it from starting}
+    public boolean blocked() {
+        return blocked(spec, heldBy, pausedUntil);
+    }
+
+    /// {@return the same for a job of which no image is at hand}
+    public static boolean blocked(JobSpec spec, String heldBy, long pausedUntil) {
+        return !heldBy.isEmpty()
+                || pausedUntil != 0
+                || !spec.dependencies().isNone()
+                || PodJob.waits(spec);
     }
 
     /// {@return whether one of its own workers still holds a place}

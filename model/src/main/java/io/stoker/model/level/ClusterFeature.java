@@ -122,6 +122,7 @@ public enum ClusterFeature {
     KEYS_END_WITH_TOKENS(18, "keys that end with their tokens"),
     PRIVATE_VARIABLES(18),
     INTERRUPTED_EXITS(18),
+    AGEING_WHILE_READY(18),
     JOB_ACCOUNTS(18);
 
     private final int level;

@@ -71,7 +71,8 @@ public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
         if (policy.preemption().equals(PolicySpec.TIER_PREEMPTION)) {
             return Optional.of(Rule.SAME_TIER);
         }
-        boolean insideQueue = Policies.takesTurns(policy.order()) || state.pending().hasOwnOrders();
+        boolean insideQueue =
+                Policies.takesTurns(policy.order()) || state.pending().ranking().hasOwn();
         return otherQueue && insideQueue ? Optional.of(Rule.OTHER_QUEUE) : Optional.empty();
     }
 

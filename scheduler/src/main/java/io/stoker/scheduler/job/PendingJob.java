@@ -1,14 +1,16 @@
 package io.stoker.scheduler.job;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.image.JobAge;
 import java.util.List;
 
 /// One waiting job.
 ///
 /// @param jobId its number, given in the order of submission
 /// @param spec what it wants
-/// @param priority higher goes first; may differ from the submitted one
-/// @param queuedAt when it was submitted, which ageing counts from; a retry keeps it
+/// @param priority higher goes first; a running job may have more than its own, see [JobAge]
+/// @param queuedAt the time that ageing counts from: when it became ready, less what it waited
+///   before
 /// @param avoidNodes nodes it would rather not use again: taken only when nothing else fits
 /// @param progress what it has behind it
 public record PendingJob(
@@ -54,15 +56,19 @@ public record PendingJob(
                 : Math.max(1, estimate - kept + spec.checkpoint().startMillis(kept));
     }
 
-    /// {@return since when it waits, epoch ms: since its last attempt ended, else since it was
-    /// submitted}
+    /// {@return since when it waits, epoch ms: since its last attempt ended, else since it became
+    /// ready}
     public long waitsSince() {
         return Math.max(queuedAt, progress.endedAt());
     }
 
+    /// {@return its place in the order of arrival, which it keeps when it returns to its queue}
+    public long arrivedAt() {
+        return progress.arrivedAt() == 0 ? queuedAt : progress.arrivedAt();
+    }
+
     /// {@return this job, which waited until `startedAt` and runs since, as it would wait if it
-    /// stopped at `now`, lost nothing and paid nothing: what orders rank a running job by. Its turn
-    /// to wait does not begin anew, or every job that waits would soon seem to have waited longer}
+    /// stopped at `now`, lost nothing and paid nothing: what orders rank a running job by.}
     public PendingJob afterRunning(long startedAt, long now) {
         Progress ran = progress.and(spec.totalGpuMilli(), startedAt, now);
         long before = progress.keptMillis();
@@ -80,14 +86,18 @@ public record PendingJob(
                         kept + spec.checkpoint().startMillis(kept),
                         ran.firstStartedAt(),
                         progress.endedAt(),
-                        false));
+                        false,
+                        progress.arrivedAt(),
+                        Math.max(0, startedAt - waitsSince())));
     }
 
     /// {@return this job, which waited until `startedAt` (0 when it has not started) and ran since,
     /// as it waits once it was told to stop at `now`: its checkpoint holds a part of the run}
     public PendingJob afterStop(long startedAt, long now) {
+        // A priority that it had only against preemption ends with the attempt.
+        int own = Math.min(priority, spec.priority());
         if (startedAt == 0) {
-            return this;
+            return new PendingJob(jobId, spec, own, queuedAt, avoidNodes, progress);
         }
         Progress ran = progress.and(spec.totalGpuMilli(), startedAt, now);
         long before = progress.keptMillis();
@@ -95,14 +105,16 @@ public record PendingJob(
         return new PendingJob(
                 jobId,
                 spec,
-                priority,
-                queuedAt,
+                own,
+                queuedAt + Math.max(0, now - startedAt),
                 avoidNodes,
                 new Progress(
                         ran.attainedGpuMillis(),
                         before + saved,
                         ran.firstStartedAt(),
                         now,
-                        progress.thrashing()));
+                        progress.thrashing(),
+                        arrivedAt(),
+                        0));
     }
 }

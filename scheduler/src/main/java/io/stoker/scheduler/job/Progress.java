@@ -12,14 +12,18 @@ import io.stoker.model.image.JobImage;
 /// @param firstStartedAt when it first ran, epoch ms; 0 before
 /// @param endedAt when its last attempt ended, epoch ms; 0 before
 /// @param thrashing whether its last attempts were all preempted soon after they began
+/// @param arrivedAt its place in the order of arrival, epoch ms; 0 before it has run
+/// @param waitedMillis for a job that runs, how long it waited for this attempt; else 0
 public record Progress(
         long attainedGpuMillis,
         long keptMillis,
         long firstStartedAt,
         long endedAt,
-        boolean thrashing) {
+        boolean thrashing,
+        long arrivedAt,
+        long waitedMillis) {
     public Progress(long attainedGpuMillis, long keptMillis, long firstStartedAt, long endedAt) {
-        this(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, false);
+        this(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, false, 0, 0);
     }
 
     /// Never ran.
@@ -28,17 +32,27 @@ public record Progress(
     /// {@return what a job has behind it}
     ///
     /// @param account its GPU time, in thousandths
-    public static Progress of(GpuTime account, long keptMillis, long firstStartedAt, long endedAt) {
+    public static Progress of(
+            GpuTime account, long keptMillis, long firstStartedAt, long endedAt, long arrivedAt) {
         long attained = (account.useful() + account.lost()) / GpuRequest.WHOLE_MILLI;
-        return attained == 0 && keptMillis == 0 && firstStartedAt == 0 && endedAt == 0
+        return attained == 0
+                        && keptMillis == 0
+                        && firstStartedAt == 0
+                        && endedAt == 0
+                        && arrivedAt == 0
                 ? NONE
-                : new Progress(attained, keptMillis, firstStartedAt, endedAt);
+                : new Progress(attained, keptMillis, firstStartedAt, endedAt, false, arrivedAt, 0);
     }
 
     /// {@return what the job of this image has behind it}
     public static Progress of(JobImage job) {
         long ended = job.attempts().stream().mapToLong(AttemptImage::endedAt).max().orElse(0);
-        return of(job.account(), job.keptMillis(), job.firstStartedAt(), ended);
+        return of(
+                job.account(),
+                job.keptMillis(),
+                job.firstStartedAt(),
+                ended,
+                job.age().arrivedAt());
     }
 
     /// {@return this and one more run, nothing of it lost}
@@ -51,12 +65,21 @@ public record Progress(
                 keptMillis + ran,
                 firstStartedAt == 0 ? startedAt : firstStartedAt,
                 untilAt,
-                false);
+                false,
+                arrivedAt,
+                0);
     }
 
     public Progress withThrashing(boolean value) {
         return value == thrashing
                 ? this
-                : new Progress(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, value);
+                : new Progress(
+                        attainedGpuMillis,
+                        keptMillis,
+                        firstStartedAt,
+                        endedAt,
+                        value,
+                        arrivedAt,
+                        waitedMillis);
     }
 }

@@ -66,7 +66,7 @@ public final class GittinsIndex implements Order {
 
     @Override
     public long minor(PendingJob job) {
-        return job.queuedAt();
+        return job.arrivedAt();
     }
 
     /// {@return the index of a job that attained this many GPU-milliseconds, in ends per 10^15 of

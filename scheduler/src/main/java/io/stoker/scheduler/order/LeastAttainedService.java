@@ -53,9 +53,7 @@ public record LeastAttainedService(int ageingPerHour) implements Order {
     @Override
     public long major(PendingJob job) {
         long queue = queueOf(job.progress().attainedGpuMillis());
-        return ageingPerHour == 0
-                ? queue
-                : queue * (POINTS_PER_QUEUE * MILLIS_PER_HOUR / ageingPerHour) + job.waitsSince();
+        return ageingPerHour == 0 ? queue : queue * millisPerQueue() + job.waitsSince();
     }
 
     @Override
@@ -65,7 +63,40 @@ public record LeastAttainedService(int ageingPerHour) implements Order {
 
     @Override
     public long minor(PendingJob job) {
+        return ageingPerHour != 0 ? 0 : byFirstStart(job);
+    }
+
+    private static long byFirstStart(PendingJob job) {
         long first = job.progress().firstStartedAt();
-        return ageingPerHour != 0 ? 0 : first == 0 ? NEVER_STARTED + job.queuedAt() : first;
+        return first == 0 ? NEVER_STARTED + job.arrivedAt() : first;
+    }
+
+    private long millisPerQueue() {
+        return POINTS_PER_QUEUE * MILLIS_PER_HOUR / ageingPerHour;
+    }
+
+    @Override
+    public Order forPreemption() {
+        return ageingPerHour == 0 ? this : new Promoted(millisPerQueue());
+    }
+
+    /// A running job stays in the queue that it rose to by waiting, or it would be preempted at
+    /// once.
+    private record Promoted(long millisPerQueue) implements Order {
+        @Override
+        public long major(PendingJob job) {
+            long rose = job.progress().waitedMillis() / millisPerQueue;
+            return Math.max(0, queueOf(job.progress().attainedGpuMillis()) - rose);
+        }
+
+        @Override
+        public long minor(PendingJob job) {
+            return 0;
+        }
+
+        @Override
+        public boolean sinksWhileRunning() {
+            return true;
+        }
     }
 }

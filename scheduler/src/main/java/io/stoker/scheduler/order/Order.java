@@ -36,6 +36,12 @@ public interface Order {
         return this;
     }
 
+    /// {@return the order that decides who may preempt whom: this one without ageing, because
+    /// waiting only moves a job ahead in line}
+    default Order forPreemption() {
+        return this;
+    }
+
     /// {@return whether it ranks by what it learned from other jobs}
     default boolean learns() {
         return false;

@@ -24,6 +24,10 @@ public final class OrderTable {
     /// A trained network chooses among the first jobs by `srsf`.
     public static final String LEARNED = PolicySpec.LEARNED_ORDER;
 
+    /// The orders that look at priorities.
+    public static final List<String> PRIORITY_ORDERS =
+            List.of("priority", "deadline", FAIR, MULTIFACTOR);
+
     private static final Map<String, Function<PolicySpec, Order>> ORDERS = orders();
 
     private OrderTable() {}

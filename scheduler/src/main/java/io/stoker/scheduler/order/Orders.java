@@ -10,11 +10,11 @@ public final class Orders {
 
     private Orders() {}
 
-    /// Strict arrival. Worked example: jobs 1, 2, 3 submitted at 20, 10, 10 ms go 2, 3, 1.
+    /// Strict arrival. Worked example: jobs 1, 2, 3 that became ready at 20, 10, 10 ms go 2, 3, 1.
     public record Fifo() implements Order {
         @Override
         public long major(PendingJob job) {
-            return job.queuedAt();
+            return job.arrivedAt();
         }
 
         @Override
@@ -45,7 +45,30 @@ public final class Orders {
 
         @Override
         public long minor(PendingJob job) {
-            return job.queuedAt();
+            return job.arrivedAt();
+        }
+
+        @Override
+        public Order forPreemption() {
+            return new PriorityAlone();
+        }
+
+        @Override
+        public boolean moves() {
+            return false;
+        }
+    }
+
+    /// Priority without ageing or arrival: jobs of one priority are equal.
+    record PriorityAlone() implements Order {
+        @Override
+        public long major(PendingJob job) {
+            return -job.priority();
+        }
+
+        @Override
+        public long minor(PendingJob job) {
+            return 0;
         }
 
         @Override
@@ -66,6 +89,11 @@ public final class Orders {
         public long major(PendingJob job) {
             long deadline = job.spec().time().deadlineAt();
             return deadline == 0 ? Long.MAX_VALUE : deadline;
+        }
+
+        @Override
+        public Order forPreemption() {
+            return new EarliestDeadline(new Priority(0));
         }
 
         @Override
@@ -97,6 +125,11 @@ public final class Orders {
         @Override
         public long lapsesAt(PendingJob job) {
             return job.spec().time().deadlineAt() == 0 ? NEVER : latestStart(job) + 1;
+        }
+
+        @Override
+        public Order forPreemption() {
+            return new Deadline(new Priority(0));
         }
 
         private static long latestStart(PendingJob job) {

@@ -79,6 +79,13 @@ final class OwnOrders {
         }
 
         @Override
+        public Order forPreemption() {
+            Map<String, Order> each = new TreeMap<>(own);
+            each.replaceAll((_, order) -> order.forPreemption());
+            return new InQueues(each, others.forPreemption());
+        }
+
+        @Override
         public boolean sinksWhileRunning() {
             return true;
         }

@@ -1,6 +1,9 @@
 package io.stoker.scheduler.order;
 
 import io.stoker.model.policy.PolicySpec;
+import io.stoker.scheduler.job.PendingJob;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The orders that jobs wait in: the cluster's, and those of queues that have one of their own,
 /// each with what it learned from jobs that ended. Mutable, one writer: [PendingQueue], which sorts
@@ -10,6 +13,9 @@ public final class Ranking {
     private final OwnOrders own = new OwnOrders();
     private ServiceHistory history = new ServiceHistory();
     private Order order;
+
+    /// Null unless priorities both age and preempt.
+    private @Nullable WaitingPriorities priorities;
 
     public Ranking(Order order) {
         this.order = order;
@@ -46,6 +52,8 @@ public final class Ranking {
     /// @throws IllegalArgumentException when no order has this name
     public void set(PolicySpec policy) {
         own.policy(policy, history);
+        priorities =
+                agesAndPreempts(policy) ? new WaitingPriorities(OrderTable.ageing(policy)) : null;
         set(
                 OrderTable.order(policy)
                         .orElseThrow(() ->
@@ -63,6 +71,35 @@ public final class Ranking {
             set(order);
         }
         return changed;
+    }
+
+    private static boolean agesAndPreempts(PolicySpec policy) {
+        return policy.ageingPerHour() > 0
+                && OrderTable.PRIORITY_ORDERS.contains(policy.order())
+                && List.of("priority", "order").contains(policy.preemption());
+    }
+
+    /// A job waits; after a change of the policy, every waiting job is added again.
+    public void add(PendingJob job, long listedAs) {
+        if (priorities != null) {
+            priorities.add(job, listedAs);
+        }
+    }
+
+    public void remove(PendingJob job, long listedAs) {
+        if (priorities != null) {
+            priorities.remove(job, listedAs);
+        }
+    }
+
+    public boolean tracksPriorities() {
+        return priorities != null;
+    }
+
+    /// {@return the highest priority of a waiting job that this one has passed by ageing; else its
+    /// own}
+    public int highestPassedBy(PendingJob job) {
+        return priorities == null ? job.priority() : priorities.highestPassedBy(job);
     }
 
     /// Learns from a job that ended well.

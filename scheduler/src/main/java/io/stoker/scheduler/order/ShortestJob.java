@@ -20,7 +20,7 @@ record ShortestJob() implements Order {
 
     @Override
     public long minor(PendingJob job) {
-        return job.queuedAt();
+        return job.arrivedAt();
     }
 
     @Override

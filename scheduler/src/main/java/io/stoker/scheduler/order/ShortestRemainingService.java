@@ -26,6 +26,6 @@ record ShortestRemainingService() implements Order {
 
     @Override
     public long minor(PendingJob job) {
-        return job.queuedAt();
+        return job.arrivedAt();
     }
 }

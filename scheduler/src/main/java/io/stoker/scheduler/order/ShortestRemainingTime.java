@@ -21,6 +21,6 @@ record ShortestRemainingTime() implements Order {
 
     @Override
     public long minor(PendingJob job) {
-        return job.queuedAt();
+        return job.arrivedAt();
     }
 }

@@ -106,7 +106,7 @@ public final class Preemption {
         this.policy = policy;
         this.placer = placer;
         this.now = now;
-        Order order = state.pending().orderInQueues();
+        Order order = state.pending().ranking().inQueues();
         this.rivalry = Rivalry.of(policy, state, rules.quota().map(QuotaRule::reclaims), now);
         this.vain = new VainSearches(rivalry);
         this.slow = new SlowStops(free, running, rivalry, rules.quota().isPresent());

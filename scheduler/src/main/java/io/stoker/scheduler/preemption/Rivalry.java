@@ -102,8 +102,8 @@ final class Rivalry {
         this.byOrder = policy.preemption().equals(Policies.BY_ORDER);
         this.onlyTiers = policy.preemption().equals(PolicySpec.TIER_PREEMPTION);
         this.knowsPriorities = Policies.knowsPriorities(policy.order());
-        this.insideQueue = Policies.takesTurns(policy.order()) || queue.hasOwnOrders();
-        this.order = queue.orderInQueues();
+        this.insideQueue = Policies.takesTurns(policy.order()) || queue.ranking().hasOwn();
+        this.order = queue.ranking().inQueues().forPreemption();
         this.sharesUsers = queue::sharesUsers;
         this.tenants = running.tenants();
         this.holders = running.holders();
@@ -122,12 +122,13 @@ final class Rivalry {
 
     /// {@return the rule that a policy names, which must be one}
     ///
-    /// - `priority`: gangs of a strictly lower priority, unless they have waited so long that the
-    ///   order puts them first all the same: those would start again at once;
+    /// - `priority`: gangs of a strictly lower priority, unless an earlier deadline puts them
+    ///   first;
     /// - `order`: gangs that the order puts behind the waiting job; of no higher priority, where
     ///   the order knows priorities.
     ///
-    /// Where queues take turns, the order speaks of jobs of one queue only, and so does this.
+    /// Neither counts ageing. Where queues take turns, the order speaks of jobs of one queue only,
+    /// and so does this.
     static Rivalry of(
             PolicySpec policy, SchedulerState state, Optional<ReclaimRule> quotas, long now) {
         return new Rivalry(policy, state.pending(), quotas, state.running(), now);

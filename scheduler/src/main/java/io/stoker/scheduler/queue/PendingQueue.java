@@ -157,6 +157,7 @@ public final class PendingQueue {
                 lapses.remove(job);
                 job.rank(ranking.in(shape.key.queue()), ranking.order());
                 lapses.add(job);
+                ranking.add(job.job, job.listedAs);
                 shape.jobs.add(job);
             }
         }
@@ -170,14 +171,9 @@ public final class PendingQueue {
         return ranking.order();
     }
 
-    /// {@return the order of jobs of one queue among themselves, whichever queue that is}
-    public Order orderInQueues() {
-        return ranking.inQueues();
-    }
-
-    /// {@return whether some queue has an order of its own}
-    public boolean hasOwnOrders() {
-        return ranking.hasOwn();
+    /// {@return the orders of the cluster and of its queues; only to be read}
+    public Ranking ranking() {
+        return ranking;
     }
 
     /// {@return whether jobs of this queue wait}
@@ -259,6 +255,7 @@ public final class PendingQueue {
         changes++;
         jobs.add(queued);
         lapses.add(queued);
+        ranking.add(job, listedAs);
         promises.arrived(queued.shape.tier);
         moreTasks += queued.count - 1;
         list(queued);
@@ -344,6 +341,7 @@ public final class PendingQueue {
         changes++;
         jobs.remove(jobId);
         lapses.remove(queued);
+        ranking.remove(queued.job, jobId);
         moreTasks -= queued.count - 1;
         queued.tasks.ifPresent(_ -> arrays.remove(jobId));
         unlist(queued);

@@ -39,8 +39,6 @@ public final class Policies {
     private static final Map<String, Placement> PLACEMENTS = placements();
 
     private static final List<String> BACKFILLS = List.of("none", "easy", "conservative");
-    private static final List<String> PRIORITY_ORDERS =
-            List.of("priority", "deadline", OrderTable.FAIR, OrderTable.MULTIFACTOR);
     private static final List<String> PREEMPTIONS =
             List.of("off", "priority", BY_ORDER, PolicySpec.TIER_PREEMPTION);
     private static final List<String> DEFRAGMENTS = List.of("off", "on");
@@ -120,12 +118,12 @@ public final class Policies {
     /// {@return whether this order looks at priorities: only such an order goes with preemption by
     /// priority}
     public static boolean knowsPriorities(String order) {
-        return PRIORITY_ORDERS.contains(order);
+        return OrderTable.PRIORITY_ORDERS.contains(order);
     }
 
     /// {@return the orders that look at priorities}
     public static List<String> priorityOrders() {
-        return PRIORITY_ORDERS;
+        return OrderTable.PRIORITY_ORDERS;
     }
 
     /// {@return the kinds of preemption}

@@ -298,14 +298,14 @@ public record SchedulerState(
         Tenants tenants = running().tenants();
         if (pending.order() instanceof LearnedOrder learned) {
             return Optional.of(
-                    new LearnedLine(learned, realm, free, tenants, pending.hasOwnOrders()));
+                    new LearnedLine(learned, realm, free, tenants, pending.ranking().hasOwn()));
         }
         return switch (policy.order()) {
             case OrderTable.FAIR -> Optional.of(new FairLine(realm, free(), tenants, now));
             case OrderTable.MULTIFACTOR ->
                     Optional.of(new RankedLine(Optional.of(new SharePoints(realm, tenants, now))));
             default ->
-                    pending().hasOwnOrders()
+                    pending().ranking().hasOwn()
                             ? Optional.of(new RankedLine(Optional.empty()))
                             : Optional.empty();
         };

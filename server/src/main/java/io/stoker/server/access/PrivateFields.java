@@ -99,7 +99,8 @@ final class PrivateFields {
                 job.cost(),
                 job.cancelSource(),
                 job.releasedAt(),
-                job.measured());
+                job.measured(),
+                job.age());
     }
 
     private AttemptImage hidden(JobImage job, AttemptImage attempt) {

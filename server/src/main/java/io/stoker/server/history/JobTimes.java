@@ -10,12 +10,9 @@ public final class JobTimes {
 
     private JobTimes() {}
 
-    /// {@return how long it has waited, or waited before its newest start}
+    /// {@return how long it has waited since it became ready, or waited before its newest start}
     public static long waitMillis(JobImage job, long now) {
-        long until = now;
-        if (job.state().terminal()) {
-            until = job.finishedAt();
-        }
+        long until = job.blocked() ? 0 : job.state().terminal() ? job.finishedAt() : now;
         if (job.state() != JobState.PENDING) {
             long started =
                     newest(job)

@@ -139,7 +139,9 @@ final class JobCounts {
         long milli = job.spec().totalGpuMilli();
         add(sums.wanted, types.isEmpty() ? "any" : types.getFirst(), jobs, milli);
         sums.sizes.merge(milli, jobs, (a, b) -> a + b == 0 ? null : a + b);
-        sums.queuedAt.merge(job.queuedAt(), jobs, (a, b) -> a + b == 0 ? null : a + b);
+        if (!job.blocked()) {
+            sums.queuedAt.merge(job.queuedAt(), jobs, (a, b) -> a + b == 0 ? null : a + b);
+        }
         boolean isHeld = !job.heldBy().isEmpty();
         sums.held += isHeld ? jobs : 0;
         sums.ready += !isHeld && job.pausedUntil() == 0 && !PodJob.waits(job.spec()) ? jobs : 0;

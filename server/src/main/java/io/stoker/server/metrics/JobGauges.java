@@ -182,7 +182,10 @@ final class JobGauges {
         boolean none = sums.sizes.isEmpty();
         largestGang.labelValues(queue).set(none ? 0 : sums.sizes.lastKey() / 1000.0);
         oldest.labelValues(queue)
-                .set(none ? 0 : Math.max(0, now - sums.queuedAt.firstKey()) / 1000.0);
+                .set(
+                        sums.queuedAt.isEmpty()
+                                ? 0
+                                : Math.max(0, now - sums.queuedAt.firstKey()) / 1000.0);
         held.labelValues(queue, "user").set(sums.held);
         depth.labelValues(queue).set(sums.ready);
     }

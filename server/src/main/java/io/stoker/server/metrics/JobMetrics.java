@@ -65,7 +65,6 @@ final class JobMetrics implements Views.EventListener {
 
     private void catchUp(JobImage job) {
         JobTrack track = new JobTrack(job.spec(), job.submittedAt());
-        track.queuedAt = job.queuedAt();
         job.tasks()
                 .ifPresent(tasks ->
                         track.waitingTasks =
@@ -132,7 +131,7 @@ final class JobMetrics implements Views.EventListener {
             case Event.JobStarted e -> started(at, e.jobId());
             case Event.AttemptEnded e -> attemptEnded(at - e.agoMillis(), e);
             case Event.AllocationReleased e -> released(at - e.agoMillis(), e);
-            case Event.JobRequeued e -> requeued(at, e);
+            case Event.JobRequeued e -> requeued(e);
             case Event.JobFinished e -> finished(at - e.agoMillis(), e);
             case Event.QueueDeleted e -> meters.removeQueue(e.name());
             case Event.NodeJoined _ -> moved("none", "up", "joined");
@@ -237,7 +236,7 @@ final class JobMetrics implements Views.EventListener {
         }
         meters.queueWait
                 .labelValues(job.queue, job.priorityClass)
-                .observe(seconds(at - job.queuedAt));
+                .observe(seconds(at - e.queuedAt()));
         views.firstEstimate(e.jobId()).ifPresent(estimate -> compare(job, estimate, at));
         AttemptTrack attempt = new AttemptTrack(job, at);
         e.workers().forEach(worker -> attempt.holds.put(worker.rank(), hold(worker)));
@@ -452,10 +451,9 @@ final class JobMetrics implements Views.EventListener {
         }
     }
 
-    private void requeued(long at, Event.JobRequeued e) {
+    private void requeued(Event.JobRequeued e) {
         JobTrack job = jobs.get(e.jobId());
         if (job != null) {
-            job.queuedAt = at;
             meters.restarts.labelValues(job.queue, word(e.cause())).inc();
         }
     }

@@ -13,7 +13,6 @@ final class JobTrack {
     final boolean interactive;
     final long deadlineAt;
     final long submittedAt;
-    long queuedAt;
     long interruptedAt;
     long ranMillis;
     long liveEpoch;
@@ -30,7 +29,6 @@ final class JobTrack {
         this.priorityClass = priorityClass(spec.priority());
         this.deadlineAt = spec.time().deadlineAt();
         this.submittedAt = submittedAt;
-        this.queuedAt = submittedAt;
         this.array = spec.array().isPresent();
     }
 
@@ -41,7 +39,6 @@ final class JobTrack {
         this.priorityClass = array.priorityClass;
         this.deadlineAt = array.deadlineAt;
         this.submittedAt = array.submittedAt;
-        this.queuedAt = array.queuedAt;
         this.array = false;
     }
 

@@ -99,6 +99,7 @@ final class EarlierRuns {
                 job.cost(),
                 job.cancelSource(),
                 job.releasedAt(),
-                job.measured());
+                job.measured(),
+                job.age());
     }
 }

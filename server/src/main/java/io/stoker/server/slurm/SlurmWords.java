@@ -240,8 +240,10 @@ final class SlurmWords {
                 : start == 0 || limit == 0 ? 0 : start + limit;
     }
 
+    /// {@return from when on it could start; 0 while a hold or a dependency leaves that open}
     static long eligibleAt(JobImage job) {
-        return Math.max(job.queuedAt(), job.pausedUntil());
+        boolean open = attempt(job).isEmpty() && JobImage.blocked(job.spec(), job.heldBy(), 0);
+        return open ? 0 : Math.max(job.queuedAt(), job.pausedUntil());
     }
 
     static long waitedMillis(JobImage job, long now) {
@@ -249,7 +251,8 @@ final class SlurmWords {
                 attempt(job)
                         .map(AttemptImage::placedAt)
                         .orElse(job.state().terminal() ? job.finishedAt() : now);
-        return Math.max(0, until - eligibleAt(job));
+        long from = eligibleAt(job);
+        return from == 0 ? 0 : Math.max(0, until - from);
     }
 
     /// {@return a duration as `sacct` and `scontrol` write it: `00:10:00` or `1-02:03:04`}

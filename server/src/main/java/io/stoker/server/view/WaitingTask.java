@@ -72,7 +72,8 @@ final class WaitingTask {
                 Cost.ZERO,
                 CancelSource.OTHER,
                 array.releasedAt(),
-                MeasuredUse.NONE);
+                MeasuredUse.NONE,
+                array.age());
     }
 
     /// {@return where the task of an array stands that has the same index as another task; the

@@ -358,7 +358,7 @@ public final class RunTally extends Totals implements Observer {
     private void requeued(long at, JobLine line, Event.JobRequeued e) {
         check.require(
                 !line.state.terminal(), "I3: job %d was requeued while %s", line.id, line.state);
-        line.waitsFrom(at);
+        line.waitsFrom(Math.max(at, e.pausedUntil()));
         line.pausedUntil = e.pausedUntil();
         waits.add(line);
         line.cause = e.cause().name();

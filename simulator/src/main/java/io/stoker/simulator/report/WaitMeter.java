@@ -76,7 +76,7 @@ final class WaitMeter {
             for (int i = 0; i < sample; i++) {
                 JobLine line =
                         waiting.get(sample == waiting.size() ? i : draws.below(waiting.size()));
-                if (line.eligibleAt <= lastAt) {
+                if (line.waitingSince <= lastAt) {
                     millisByReason.merge(
                             reason(line), (double) millis * waiting.size() / sample, Double::sum);
                 }

@@ -30,7 +30,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
 
     private final long startAt;
     private final GpuMeter gpus;
-    private final Map<Long, Long> waitingSince = new LinkedHashMap<>();
+    private final Set<Long> waiting = new LinkedHashSet<>();
     private final Map<Long, Long> arrayOf = new LinkedHashMap<>();
     private final Set<Long> begun = new LinkedHashSet<>();
     private final Map<Long, Long> deadlines = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
         job.spec().task().ifPresent(task -> arrayOf.put(job.id(), task.arrayId()));
         boolean tasksWait = job.tasks().map(tasks -> tasks.allBegunAt() == 0).orElse(false);
         if (job.state() == JobState.PENDING || tasksWait) {
-            waitingSince.put(job.id(), job.queuedAt());
+            waiting.add(job.id());
         }
         if (job.tasks().map(tasks -> tasks.begun() > 0).orElse(false)) {
             begun.add(job.id());
@@ -89,29 +89,29 @@ final class OutlookMeter implements ForecastRun.Watcher {
         gpus.happens(event);
         switch (event) {
             case Event.JobSubmitted e -> {
-                waitingSince.put(e.jobId(), at);
+                waiting.add(e.jobId());
                 note(e.jobId(), e.spec());
             }
-            case Event.JobRequeued e -> waitingSince.put(e.jobId(), at);
+            case Event.JobRequeued e -> waiting.add(e.jobId());
             case Event.TaskDiverged e -> arrayOf.put(e.jobId(), e.arrayId());
-            case Event.GangPlaced e -> placed(at, e.jobId());
+            case Event.GangPlaced e -> placed(at, e.jobId(), e.queuedAt());
             case Event.AttemptEnded e -> interrupted += INTERRUPTIONS.contains(e.cause()) ? 1 : 0;
             case Event.JobFinished e -> ended(at, e);
             default -> {}
         }
     }
 
-    private void placed(long at, long jobId) {
+    private void placed(long at, long jobId, long queuedAt) {
         startedAt.putIfAbsent(jobId, at);
         // An array starts with its first task.
         Optional.ofNullable(arrayOf.get(jobId)).ifPresent(id -> startedAt.putIfAbsent(id, at));
-        Long since = waitingSince.remove(jobId);
-        if (since == null && begun.add(jobId) && arrayOf.containsKey(jobId)) {
-            since = waitingSince.get(arrayOf.get(jobId));
+        boolean waited = waiting.remove(jobId);
+        if (!waited && begun.add(jobId) && arrayOf.containsKey(jobId)) {
+            waited = waiting.contains(arrayOf.get(jobId));
             begun.add(arrayOf.get(jobId));
         }
-        if (since != null) {
-            waitSeconds.merge(jobId, (at - since) / 1_000.0, Double::sum);
+        if (waited) {
+            waitSeconds.merge(jobId, (at - queuedAt) / 1_000.0, Double::sum);
             lastPlacedAt = at;
             whenPlaced = gpus.read();
         }
@@ -122,7 +122,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
         boolean late = event.state() == JobState.DEADLINE_MISSED;
         deadlinesMissed += deadline != null && (late || at > deadline) ? 1 : 0;
         if (arrayOf.get(event.jobId()) == null && begun.contains(event.jobId())) {
-            waitingSince.remove(event.jobId());
+            waiting.remove(event.jobId());
         }
         lastEndAt = at;
         whenEnded = gpus.read();
@@ -149,7 +149,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
             all.put(Measure.WAIT_P90, waits.p90());
             all.put(Measure.WAIT_MEDIAN_USER, waitOfMedianUser());
         }
-        long never = waitingSince.keySet().stream().filter(id -> !begun.contains(id)).count();
+        long never = waiting.stream().filter(id -> !begun.contains(id)).count();
         if (never == 0) {
             all.put(Measure.QUEUE_EMPTY, (lastPlacedAt - startAt) / 1_000.0);
         }

@@ -29,7 +29,7 @@ class RunTallyTest {
     private static Event.GangPlaced placed(
             long job, int attempt, long epoch, long mask, int milli) {
         return new Event.GangPlaced(
-                job, attempt, epoch, List.of(new Allocation(0, 0, mask, milli, 0, 0)));
+                job, attempt, epoch, List.of(new Allocation(0, 0, mask, milli, 0, 0)), 0);
     }
 
     @Test

@@ -36,12 +36,8 @@ public final class Pulse implements Views.EventListener {
     @Override
     public void onEvent(Recorded recorded) {
         switch (recorded.event()) {
-            case Event.JobSubmitted e -> {
-                note(recorded.at(), Kind.SUBMITTED);
-                queued(e.jobId(), recorded.at());
-            }
-            case Event.TaskDiverged e -> task(e.jobId(), e.arrayId());
-            case Event.JobRequeued e -> queued(e.jobId(), recorded.at());
+            case Event.JobSubmitted _ -> note(recorded.at(), Kind.SUBMITTED);
+            case Event.GangPlaced e -> queued(e.jobId(), e.queuedAt());
             case Event.JobStarted e -> {
                 note(recorded.at(), Kind.STARTED);
                 started(e.jobId(), recorded.at());
@@ -79,18 +75,6 @@ public final class Pulse implements Views.EventListener {
         try {
             if (queuedAt.size() < MOST_QUEUED) {
                 queuedAt.put(jobId, at);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void task(long jobId, long arrayId) {
-        lock.lock();
-        try {
-            Long since = queuedAt.get(arrayId);
-            if (since != null) {
-                queued(jobId, since);
             }
         } finally {
             lock.unlock();

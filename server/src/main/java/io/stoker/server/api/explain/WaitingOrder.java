@@ -47,13 +47,12 @@ final class WaitingOrder {
         return minor != 0 ? minor : Long.compare(left.id(), right.id());
     }
 
-    // Ageing counts from the submission, as in the scheduler's queue.
     private static PendingJob pending(JobImage job) {
         return new PendingJob(
                 job.id(),
                 job.spec(),
                 job.spec().priority(),
-                job.submittedAt(),
+                job.age().since(job.queuedAt()),
                 job.avoidNodes(),
                 Progress.of(job));
     }

@@ -56,7 +56,7 @@ public final class WhyShape {
                 "Why",
                 job.id(),
                 job.state().name(),
-                waits ? Math.max(0, now - job.queuedAt()) / 1000.0 : 0.0,
+                waits && !job.blocked() ? Math.max(0, now - job.queuedAt()) / 1000.0 : 0.0,
                 standing.map(WhyShape::position)
                         .or(() -> Optional.of(job).filter(JobShape::waits).map(this::position))
                         .orElse(null),

@@ -357,7 +357,9 @@ public final class QueueRoutes implements ResourceApi {
                 pending += waiting;
                 held += job.heldBy().isEmpty() ? 0 : waiting;
                 pendingGpuMilli += waiting * job.spec().totalGpuMilli();
-                oldestQueuedAt = Math.min(oldestQueuedAt, job.queuedAt());
+                if (!job.blocked()) {
+                    oldestQueuedAt = Math.min(oldestQueuedAt, job.queuedAt());
+                }
             } else if (job.tasks().isPresent() && !job.state().terminal()) {
                 return; // Its tasks count themselves.
             } else if (job.state() == JobState.SCHEDULED) {
