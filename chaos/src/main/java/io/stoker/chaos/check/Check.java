@@ -33,6 +33,7 @@ public interface Check {
                 new ProgressCheck(world),
                 new StarvationCheck(),
                 new PreemptionCheck(),
+                new AgeCheck(),
                 new QuietCheck(),
                 new SurvivorCheck(),
                 new ServiceCheck(),

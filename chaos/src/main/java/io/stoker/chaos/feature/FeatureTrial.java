@@ -88,6 +88,8 @@ public final class FeatureTrial implements Observer {
         var operator = new OperatorSteps(new Client(running, agenda), agents, scenario);
         steps.forEach(
                 step -> agenda.add(START_AT + 1_000 * step.seconds(), () -> operator.run(step)));
+        long lastStepAt =
+                START_AT + 1_000 * steps.stream().mapToLong(Step::seconds).max().orElse(0);
         for (long at = START_AT + FIRST_INSPECTION_MILLIS;
                 !isOver(running, scenario);
                 at += inspectionGap(at)) {
@@ -95,8 +97,9 @@ public final class FeatureTrial implements Observer {
             agenda.runUntil(at, running);
             var oracle = new ProgressOracle(Capacity.of(running.state(), running.now()));
             checks.forEach(check -> check.inspect(running.now(), running.state(), oracle));
-            if (at > START_AT + MAX_HOURS * HOUR) {
-                throw new Violation("never-ends: work is left after " + MAX_HOURS + " hours");
+            if (at > lastStepAt + MAX_HOURS * HOUR) {
+                throw new Violation(
+                        "never-ends: work is left " + MAX_HOURS + " hours after the last step");
             }
         }
         checks.forEach(check -> check.end(running.now(), running.state()));

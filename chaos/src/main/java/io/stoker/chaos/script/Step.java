@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /// One line `#> SECONDS VERB ARGUMENTS` of a script.
 public record Step(long seconds, String text) {
 
-    private static final Pattern LINE = Pattern.compile("#>\\s+(\\d{1,6})\\s+(\\S.*)");
+    private static final Pattern LINE = Pattern.compile("#>\\s+(\\d{1,7})\\s+(\\S.*)");
 
     public static List<Step> of(List<String> script) {
         return script.stream()
