@@ -100,7 +100,8 @@ class PrioritiesTest {
         assertThat(decided.startedAt).hasSameSizeAs(jobs);
         if (preempts(seed)) {
             assertThat(jobs)
-                    .filteredOn(job -> job.priority == CRITICAL && isFirst(job, jobs, decided)).isNotEmpty()
+                    .filteredOn(job -> job.priority == CRITICAL && isFirst(job, jobs, decided))
+                    .isNotEmpty()
                     .allSatisfy(job ->
                             assertThat(decided.startedAt.get(job.name) - job.at)
                                     .as(job.name)
@@ -128,7 +129,8 @@ class PrioritiesTest {
     private static boolean isFirst(Work job, List<Work> jobs, Decisions decided) {
         return jobs.stream()
                 .filter(other -> other.at < job.at && decided.startedAt.get(other.name) >= job.at)
-                .allMatch(other -> other.priority + 100.0 * (job.at - other.at) / HOUR < job.priority);
+                .allMatch(other ->
+                        other.priority + 100.0 * (job.at - other.at) / HOUR < job.priority);
     }
 
     private static boolean preempts(long seed) {
