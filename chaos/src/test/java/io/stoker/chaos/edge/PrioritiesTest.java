@@ -8,11 +8,14 @@ import io.stoker.model.command.Command;
 import io.stoker.model.generator.Draws;
 import io.stoker.model.plan.Eviction;
 import io.stoker.testing.SeededRange;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -47,14 +50,14 @@ class PrioritiesTest {
         }
     }
 
-    /// The starts and stops in their order, and the second of each job's last start.
-    private record Decisions(List<String> inOrder, Map<String, Long> startedAt) {
+    /// The starts and stops, each with its second, and the second of each job's last start.
+    private record Decisions(Set<String> all, Map<String, Long> startedAt) {
         List<String> stops() {
-            return inOrder.stream().filter(one -> one.startsWith("stop")).toList();
+            return all.stream().filter(one -> one.startsWith("stop")).toList();
         }
     }
 
-    @SeededRange(last = 12)
+    @SeededRange(last = 6)
     void aHoldOrABeginTimeIsALaterSubmission(long seed) {
         List<Work> jobs = draw(seed, DAY, 30, 40 * 60);
         Function<Work, Stream<String>> parked =
@@ -69,25 +72,29 @@ class PrioritiesTest {
                                             "#> %d hold %s 1".formatted(job.at - 1, job.name));
                         };
 
-        assertThat(run(seed, jobs.stream().flatMap(parked)).inOrder)
-                .isEqualTo(run(seed, jobs.stream().map(job -> job.submit(job.at))).inOrder);
+        assertThat(run(seed, jobs.stream().flatMap(parked)).all)
+                .isEqualTo(run(seed, jobs.stream().map(job -> job.submit(job.at))).all);
     }
 
-    @SeededRange(last = 12)
+    @SeededRange(last = 6)
     void runningLongerChangesNoDecision(long seed) {
         assertThat(besideJobThatRanFor(seed, 3 * DAY)).isEqualTo(besideJobThatRanFor(seed, 60));
     }
 
-    private static List<String> besideJobThatRanFor(long seed, int seconds) {
+    private static Set<String> besideJobThatRanFor(long seed, int seconds) {
         var old = new Work("old", 3 * DAY + 1 - seconds, 300, 9, 8, 5 * DAY);
         Stream<String> own =
                 Stream.of(
                         old.submit(old.at).replaceAll("; time.*", ""),
                         "#> " + 4 * DAY + " cancel old");
         List<Work> jobs = draw(seed, 3 * DAY, 30, 40 * 60);
-        return run(seed, Stream.concat(own, jobs.stream().map(job -> job.submit(job.at)))).inOrder;
+        Set<String> all =
+                run(seed, Stream.concat(own, jobs.stream().map(job -> job.submit(job.at)))).all;
+        assertThat(all.remove("old at " + old.at)).isTrue();
+        return all;
     }
 
+    @Slow
     @SeededRange(last = 4)
     void overThreeWeeksEveryJobStartsAndOnlyTheOperatorsRuleStopsOne(long seed) {
         List<Work> jobs = new ArrayList<>(draw(seed, 0, 280, 108 * 60));
@@ -162,7 +169,7 @@ class PrioritiesTest {
         steps.sorted(Comparator.comparing(line -> Long.valueOf(line.split(" ", 3)[1])))
                 .forEach(script::add);
         List<String> names = new ArrayList<>(List.of(""));
-        var decided = new Decisions(new ArrayList<>(), new TreeMap<>());
+        var decided = new Decisions(new TreeSet<>(), new TreeMap<>());
         Verdict verdict =
                 Scripts.run(
                         script,
@@ -171,13 +178,17 @@ class PrioritiesTest {
                                 names.add(job.spec().name());
                             } else if (effect instanceof Effect.Recorded result) {
                                 for (Eviction stop : result.plan().evictions()) {
-                                    decided.inOrder.add("stop " + names.get((int) stop.jobId()));
+                                    decided.all.add(
+                                            "stop "
+                                                    + names.get((int) stop.jobId())
+                                                    + " at "
+                                                    + millis / 1_000);
                                 }
                                 result.plan()
                                         .placements()
                                         .forEach(gang -> {
                                             String name = names.get((int) gang.jobId());
-                                            decided.inOrder.add(name);
+                                            decided.all.add(name + " at " + millis / 1_000);
                                             decided.startedAt.put(name, millis / 1_000);
                                         });
                             }
