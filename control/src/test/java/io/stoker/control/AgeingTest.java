@@ -9,6 +9,7 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.command.Command;
 import io.stoker.model.policy.PolicySpec;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ class AgeingTest {
         theatre.pass(12 * HOUR);
         ClockStep.apply(theatre.state(), theatre.now += HOUR);
 
-        theatre.exit(id, 0, WorkerExit.ofCode(75));
+        theatre.ask(new Command.RequeueJob(theatre.now, id, "root", "", ResumeChoice.DEFAULT));
+        theatre.exit(id, 0, WorkerExit.ofCode(143));
 
         assertThat(age(id)).isEqualTo(2 * HOUR);
     }
@@ -75,6 +77,7 @@ class AgeingTest {
                 .isEqualTo(500);
 
         theatre.submit(JobSpec.named("high").withPriority(900));
+        theatre.pass(1_000);
 
         assertThat(theatre.stateOf(low)).isEqualTo(JobState.PENDING);
         assertThat(theatre.state().jobs().get(low).pending().priority()).isEqualTo(100);

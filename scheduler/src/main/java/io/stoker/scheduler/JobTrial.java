@@ -109,6 +109,11 @@ final class JobTrial {
                 && made.makes(shape);
     }
 
+    /// The same for a job that neither a reserved start nor a protected job binds.
+    boolean makesRoomOutOfTurn(Shape shape) {
+        return owners.delayedByStartOf(shape.head()).isEmpty() && made.makes(shape, false);
+    }
+
     /// {@return the place that the last job got for which others made room}
     List<Allocation> keptLast() {
         return made.keptLast();

@@ -41,15 +41,18 @@ final class MadeRoom {
 
     /// Stops gangs for the head of a shape that was refused, if that makes room for it.
     boolean makes(Shape shape) {
+        return makes(shape, true);
+    }
+
+    /// @param guarded whether the job must leave reserved starts alone
+    boolean makes(Shape shape, boolean guarded) {
         QueuedJob head = shape.head();
         boolean shrinks = draft.policy.elastic() && !shrinkTried;
         boolean owns = !draft.state.owners().nodesOf(head.job().spec().queue()).isEmpty();
         if (preemption.isEmpty() && !shrinks && !owns || PodJob.neverPreempts(head.job().spec())) {
             return false;
         }
-        TimeGuard.Room room = guard.enter(head);
-        guard.leave();
-        if (room != TimeGuard.Room.OPEN || !draft.isCandidate(head.job())) {
+        if (guarded && !isOpen(head) || !draft.isCandidate(head.job())) {
             return false;
         }
         // The job must keep the rules even if the slowest gang uses its whole grace period.
@@ -78,6 +81,12 @@ final class MadeRoom {
         keptLast = place;
         draft.cursors.pass(shape);
         return true;
+    }
+
+    private boolean isOpen(QueuedJob job) {
+        TimeGuard.Room room = guard.enter(job);
+        guard.leave();
+        return room == TimeGuard.Room.OPEN;
     }
 
     /// Lets elastic gangs give room, for one job a cycle, and before anybody is stopped in it.

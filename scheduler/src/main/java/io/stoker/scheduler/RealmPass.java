@@ -63,6 +63,12 @@ final class RealmPass {
             new DemandWalk(draft, realm, guard, trial).run();
         }
         trial.end();
+        if (draft.queue.ranking().tracksPriorities() && !draft.policy.strict()) {
+            guard.waitedFor()
+                    .or(trial::unpassed)
+                    .ifPresent(first ->
+                            new PriorityPass(draft, first, trial::makesRoomOutOfTurn).run(realm));
+        }
         draft.preemption.ifPresent(Preemption::forgetDisplaced);
         if (draft.defragmentation.isPresent() && draft.mayMove()) {
             draft.defragmentation

@@ -19,6 +19,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What users expect of priorities. No rule here comes from the scheduler: runs that differ only in
 /// time that should not count must decide alike.
@@ -140,6 +142,21 @@ class PrioritiesTest {
                         other.priority + 100.0 * (job.at - other.at) / HOUR < job.priority);
     }
 
+    @ParameterizedTest
+    @CsvSource({"none, 1", "none, 8", "easy, 1", "easy, 8", "conservative, 1", "conservative, 8"})
+    void jobsThatHaveWaitedLongDoNotKeepAHigherOneFromPreempting(String backfill, int gpus) {
+        Stream<String> steps =
+                Stream.of(
+                        new Work("runs", 0, 500, 1, 8, 30 * HOUR).submit(1),
+                        new Work("beside", 0, 500, 1, 4, 30 * HOUR).submit(2),
+                        new Work("waits", 0, 500, 2, 16, HOUR).submit(3),
+                        new Work("urgent", 0, CRITICAL, 3, gpus, 12 * HOUR).submit(DAY));
+
+        Decisions decided = run(List.of("preemption: priority", "backfill: " + backfill), steps);
+
+        assertThat(decided.startedAt.get("urgent")).isLessThan(DAY + 120);
+    }
+
     private static boolean preempts(long seed) {
         return seed % 2 == 1;
     }
@@ -164,8 +181,12 @@ class PrioritiesTest {
 
     /// Runs under the default policy; odd seeds add `preemption: priority`.
     private static Decisions run(long seed, Stream<String> steps) {
+        return run(preempts(seed) ? List.of("preemption: priority") : List.of(), steps);
+    }
+
+    private static Decisions run(List<String> policy, Stream<String> steps) {
         List<String> script = new ArrayList<>(List.of(CLUSTER, "#> 0 plan-on-demand"));
-        script.add(preempts(seed) ? "preemption: priority" : "");
+        script.addAll(policy);
         steps.sorted(Comparator.comparing(line -> Long.valueOf(line.split(" ", 3)[1])))
                 .forEach(script::add);
         List<String> names = new ArrayList<>(List.of(""));

@@ -1,5 +1,6 @@
 package io.stoker.scheduler.order;
 
+import io.stoker.model.capacity.Realm;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.List;
@@ -94,6 +95,11 @@ public final class Ranking {
 
     public boolean tracksPriorities() {
         return priorities != null;
+    }
+
+    /// {@return the first of the waiting jobs above a priority, from the highest down}
+    public List<Long> waitingAbove(Realm realm, int priority, int limit) {
+        return priorities == null ? List.of() : priorities.above(realm, priority, limit);
     }
 
     /// {@return the highest priority of a waiting job that this one has passed by ageing; else its

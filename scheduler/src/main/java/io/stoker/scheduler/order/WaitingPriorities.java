@@ -2,6 +2,7 @@ package io.stoker.scheduler.order;
 
 import io.stoker.model.capacity.Realm;
 import io.stoker.scheduler.job.PendingJob;
+import java.util.List;
 import java.util.TreeSet;
 
 /// Waiting jobs by priority and age, to find whom a job passed by ageing. Mutable, one writer.
@@ -30,6 +31,18 @@ final class WaitingPriorities {
 
     void remove(PendingJob job, long listedAs) {
         entries.remove(new Entry(job.spec().realm(), job.priority(), job.queuedAt(), listedAs));
+    }
+
+    /// {@return what jobs above a priority are listed as, from the highest priority down}
+    List<Long> above(Realm realm, int priority, int limit) {
+        return entries
+                .headSet(new Entry(realm, Integer.MAX_VALUE, 0, 0), false)
+                .descendingSet()
+                .stream()
+                .takeWhile(entry -> entry.realm == realm && entry.priority > priority)
+                .limit(limit)
+                .map(Entry::id)
+                .toList();
     }
 
     /// {@return the highest priority of which a waiting job has fewer points than this job; its own

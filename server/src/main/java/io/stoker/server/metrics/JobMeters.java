@@ -230,7 +230,7 @@ final class JobMeters {
                 histogram(
                         registry,
                         "stoker_job_queue_wait_seconds",
-                        "Time from submission or requeue to placement",
+                        "Time from being ready to placement",
                         WAITS,
                         "queue",
                         "priority_class");
