@@ -78,6 +78,7 @@ final class SeededJournal {
             now += random.nextLong(1, 3_000_000);
             act();
         }
+        settle();
         brain.state()
                 .jobs()
                 .forEach(job -> proposed.add(new Command.CancelJob(now, job.id(), "root", "")));
