@@ -92,7 +92,10 @@ final class Cycle {
     }
 
     private CycleReport report() {
-        Optional<Long> blockedBy = draft.blocked.stream().findFirst().map(Reasons.Blocked::jobId);
+        Optional<Long> blockedBy =
+                draft.blocked.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(draft.blocked.getFirst().jobId());
         Reasons reasons = queue.end(draft.blocked, draft.barred);
         int preemptionSteps = draft.preemption.map(Preemption::steps).orElse(0);
         CutOffCounts counts = draft.free.listing().cutOffs();

@@ -58,6 +58,10 @@ final class LaneFeed {
 
     private static final int MIN_REVIEWS = 32;
 
+    /// After a start or claim, the lanes are reviewed once one idle turn for so many of them has
+    /// gone by. Starts come in runs, and a review after each would be most of a cycle's work.
+    private static final int LANES_PER_IDLE_TURN = 16;
+
     private static final class Feed implements LastStart.Turns {
         private final Lane lane;
         private final Shape first;
@@ -123,7 +127,13 @@ final class LaneFeed {
     private int taken;
     private int claims;
     private int reviews;
+
+    /// Starts and claims at the last review, and at the last turn.
     private int reviewedAt;
+
+    private int decided;
+    private int idleTurns;
+    private boolean anyVictim;
     private @Nullable IdleTurns idle;
     private boolean reviewDue;
     private OptionalLong windowMillis = OptionalLong.empty();
@@ -289,8 +299,10 @@ final class LaneFeed {
             afterPreemption(feed, draft.preemption.get());
         }
         int now = draft.placements.size() + claims;
-        reviewDue |= now != reviewedAt;
-        reviewedAt = now;
+        idleTurns = now != decided ? 0 : idleTurns + 1;
+        decided = now;
+        // Starts and claims only take room and quota, so the turns that are skipped stay idle.
+        reviewDue |= now != reviewedAt && idleTurns >= others.size() / LANES_PER_IDLE_TURN;
         if (skips ? now != taken : maySkip()) {
             taken = now;
             if (!skips && !large.isEmpty()) {
@@ -349,6 +361,7 @@ final class LaneFeed {
         }
         windowMillis = window;
         reviewDue = false;
+        reviewedAt = decided;
         reviews++;
         idle = new IdleTurns(draft, guard, window, refusals.asked() < maxReviewSteps());
         skipIdleTurns(others, idle);
@@ -455,6 +468,11 @@ final class LaneFeed {
         Optional<Preemption.Miss> miss = preemption.takeMiss();
         if (claims != preemption.claims().size()) {
             claims = preemption.claims().size();
+            // The first victim changes what QuotaScreen proves, and any may change who can reclaim.
+            reviewDue |=
+                    !anyVictim && !preemption.evictions().isEmpty()
+                            || trial.borrowed.isProvisional();
+            anyVictim = !preemption.evictions().isEmpty();
             large.forEach(this::forgetMisses);
         } else if (miss.isPresent()
                 && feed.openings.isPresent()

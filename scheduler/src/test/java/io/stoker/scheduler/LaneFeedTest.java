@@ -323,6 +323,29 @@ class LaneFeedTest {
         assertThat(cycle.report().considered()).isLessThan(200);
     }
 
+    /// Each of 64 queues starts one job. Behind these wait four larger ones of each queue.
+    @Test
+    void aRunOfStartsDoesNotReviewAllLanesAfterEach() {
+        SchedulerState state =
+                SchedulerState.of(new PendingQueue(Clusters.FIFO), Clusters.eights(8));
+        int queues = 64;
+        int sizes = 5;
+        for (int i = 0; i < queues; i++) {
+            state.define(new QueueSpec("q" + i, false).withQuota(1_000));
+            for (int size = 0; size < sizes; size++) {
+                JobSpec spec = spec(1 + size, 1, 100).toBuilder().queue("q" + i).build();
+                state.pending().add(Clusters.job(1 + size * queues + i, spec));
+            }
+        }
+
+        CyclePlan cycle = planEasy(state);
+
+        assertThat(Clusters.placed(cycle)).hasSize(queues);
+        assertThat(cycle.report().work()).isLessThan(10L * queues * sizes);
+        assertThat(state.pending().reasonFor((long) queues * sizes))
+                .containsInstanceOf(PendingReason.QueueQuota.class);
+    }
+
     @Test
     void aReportKeepsItsReasonsWhenLaterCyclesChangeThem() {
         SchedulerState state = fortyUsers(queue(0).withUserLimits(0, 1));
