@@ -107,12 +107,8 @@ final class DemandWalk {
             if (listed.add(demand)) {
                 rest(demand.resting().stream().filter(shape -> job.before(shape.head())).toList());
             }
-            restShorter(job);
+            trial.shorterToProtect(job).ifPresent(resting::add);
         }
-    }
-
-    private void restShorter(QueuedJob job) {
-        job.shape().placed().firstShorter(job.runMillis()).ifPresent(resting::add);
     }
 
     /// Lists shapes that were refused with all of their demand, for [#makeRoomBefore].
@@ -184,8 +180,8 @@ final class DemandWalk {
         if (madeRoom && shape.rest() == Shape.Rest.REFUSED && !shape.placed().atEnd()) {
             refusedOnes.add(shape);
         }
-        if (!madeRoom && shape.rest() == Shape.Rest.REFUSED && !trial.anyRefused()) {
-            restShorter(head);
+        if (!madeRoom && shape.rest() == Shape.Rest.REFUSED) {
+            trial.shorterToProtect(head).ifPresent(resting::add);
         }
         refusedTogether(demand);
         settle(demand);

@@ -86,6 +86,14 @@ final class JobTrial {
         return protection.isDecided() || guard.head().isPresent();
     }
 
+    /// {@return the next shorter job of the shape, while no refused job is protected} A job that
+    /// would run into a reservation gets no protection, but a shorter one may.
+    Optional<QueuedJob> shorterToProtect(QueuedJob refused) {
+        return anyRefused()
+                ? Optional.empty()
+                : refused.shape().placed().firstShorter(refused.runMillis());
+    }
+
     /// {@return whether all others must wait for a job that was refused}
     boolean allWait() {
         return draft.policy.strict() && protection.head().isPresent();

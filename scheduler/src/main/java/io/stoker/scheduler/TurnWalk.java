@@ -275,10 +275,9 @@ final class TurnWalk {
         }
     }
 
-    /// A job that would run into a reservation gets no protection, but a shorter one may.
     private void noteShorter(QueuedJob refused) {
-        if (!trial.anyRefused() && !guard.hearsAll() && draft.state.windows().anyReserved()) {
-            refused.shape().placed().firstShorter(refused.runMillis()).ifPresent(shorter::add);
+        if (!guard.hearsAll() && draft.state.windows().anyReserved()) {
+            trial.shorterToProtect(refused).ifPresent(shorter::add);
         }
     }
 
