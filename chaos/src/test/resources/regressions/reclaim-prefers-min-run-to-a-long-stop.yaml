@@ -8,7 +8,6 @@ queues:
 reservations:
   - {name: paper, start: 150m, duration: 30m, nodes: [node-00000]}
 backfill: none
-userShare: false
 lendUnassigned: false
 #> 17 submit g1 workload: {executor: compute, duration_ms: 20000000}; queue: greedy; priority: 1000; gpus: 8; checkpoint: {grace: 24h}
 #> 27 submit g3 workload: {executor: compute, duration_ms: 20000000}; queue: greedy; gpus: 8; array: 1-4; preemption: {minRun: 59m}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.advice.Advisor;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.JobState;
+import io.stoker.model.PreemptionRules;
 import io.stoker.model.command.Command;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.policy.PolicySpec;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class TiersTest extends RulesCluster {
@@ -80,6 +82,22 @@ class TiersTest extends RulesCluster {
         queue("default", 0, false);
         obey();
         assertThat(t.stateOf(owner)).isEqualTo(JobState.RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "off,true,preemption=off",
+        "tier,true,`stoker policy preemption=priority`",
+        "priority,false,`stoker requeue JOB`"
+    })
+    void whyNamesWhatProtectsAJobFromAHigherPriority(
+            String mode, boolean preemptible, String text) {
+        policy(PolicySpec.DEFAULT.withPreemption(mode));
+        submit(job(2, 4).withPreemption(new PreemptionRules(preemptible, 0)));
+
+        long urgent = node("default", 900);
+
+        assertThat(why(urgent)).anyMatch(reason -> reason.message().contains(text));
     }
 
     @Test

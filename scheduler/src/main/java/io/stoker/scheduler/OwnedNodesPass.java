@@ -1,12 +1,10 @@
 package io.stoker.scheduler;
 
-import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.plan.Eviction;
 import io.stoker.model.plan.GangPlacement;
-import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.queue.Lane;
@@ -17,15 +15,12 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.Run;
-import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /// Gives owners their nodes before any job has its turn, so that no order, reserved start, quota or
 /// minimum run time is in their way. One instance serves one cycle.
@@ -199,7 +194,7 @@ final class OwnedNodesPass {
             return List.of();
         } else {
             Run claim = Run.claim(job.job(), draft.now, draft.state.running().longestGraceMillis());
-            workers = claim(job, ownOnly(claim));
+            workers = claim(job, ownOnly(claim), true);
             if (workers.isEmpty()) {
                 return List.of();
             }
@@ -227,13 +222,12 @@ final class OwnedNodesPass {
     /// @return the claimed place, or none
     List<Allocation> claimWithCommonNodes(QueuedJob job, Run claim) {
         return draft.sizes.refuses(job).isEmpty() && draft.shrink.shrunk().isEmpty()
-                ? claim(job, draft.rules.exclusions(claim))
+                ? claim(job, draft.rules.exclusions(claim), false)
                 : List.of();
     }
 
-    private List<Allocation> claim(QueuedJob job, Exclusions excluded) {
-        String queue = job.job().spec().queue();
-        List<RunningGang> guests = guests(queue);
+    private List<Allocation> claim(QueuedJob job, Exclusions excluded, boolean ownNodesOnly) {
+        List<RunningGang> guests = new Guests(draft, job.job().spec()).find(ownNodesOnly);
         if (guests.isEmpty()
                 && draft.claimed.victims().isEmpty()
                 && draft.state.running().stopping().isEmpty()) {
@@ -258,29 +252,6 @@ final class OwnedNodesPass {
         draft.claimed.keep(place, job.job().spec().topology());
         draft.claimed.reservePower();
         return place;
-    }
-
-    /// Jobs that cannot be preempted were there before the node had an owner, and run to their end.
-    private List<RunningGang> guests(String queue) {
-        RunningJobs running = draft.state.running();
-        Set<RunningGang> found = new TreeSet<>(GangOrder.FIRST_TO_GIVE);
-        owners.nodesOf(queue).stream()
-                .forEach(node -> {
-                    draft.budget.count(1);
-                    for (RunningJobs.Holding holding : running.on(node)) {
-                        RunningGang gang = holding.gang();
-                        JobSpec spec = gang.job().spec();
-                        if (owners.foreignTo(spec.queue()).get(node)
-                                && gang.live()
-                                && gang.leaving().isEmpty()
-                                && spec.reservation().isEmpty()
-                                && running.tenants().isPreemptible(spec)) {
-                            found.add(gang);
-                        }
-                    }
-                });
-        draft.claimed.victims().forEach(found::remove);
-        return List.copyOf(found);
     }
 
     private Exclusions ownOnly(Run run) {

@@ -3,15 +3,19 @@ package io.stoker.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.core.AgentAction;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.Shim;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.agent.workdir.WorkerDirectory.StopStage;
 import io.stoker.model.Cause;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +98,19 @@ class WorkerPartsTest {
         assertThat(worker.stopped()).contains(Cause.PREEMPTED);
         assertThat(worker.spec())
                 .contains(new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, ""));
+    }
+
+    @Test
+    void exitCodeZeroAfterAnEarlierAgentsStopIsNoSuccess() throws Exception {
+        var worker = new WorkerDirectory(directory.resolve("1.1.0"));
+        var spec = new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, "");
+        worker.create(spec);
+        worker.stopped(Cause.NODE);
+        worker.stopStage(new StopStage(AgentAction.Stage.TERM, 1));
+        Files.writeString(worker.path().resolve("exit"), "0\n");
+
+        assertThat(Ends.of(worker, spec, Cell.NONE, Optional.empty(), _ -> {}).cause())
+                .isEqualTo(Cause.NODE);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.model.event.Event;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.plan.Eviction;
 import java.util.Collections;
 import java.util.List;
@@ -40,7 +41,10 @@ final class OwnerCheck implements Check {
                 && event instanceof Event.GangPlaced placed
                 && state.jobs().get(placed.jobId()) instanceof Job job) {
             due = due.contains(job.id()) || job.array() != null ? Collections.emptySet() : due;
-            List<String> foreign = NodeRules.owned(state, job.spec(), false);
+            List<String> foreign =
+                    state.has(ClusterFeature.EXCLUSIVE_GUESTS)
+                            ? NodeRules.asGuest(state, job.spec())
+                            : NodeRules.owned(state, job.spec(), false);
             boolean guest =
                     placed.workers().stream()
                             .anyMatch(one ->

@@ -23,6 +23,7 @@ import io.stoker.model.text.HostList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Which nodes and GPUs a job may use.
 public final class NodeRules {
@@ -78,6 +79,35 @@ public final class NodeRules {
                 .filter(queue -> own == (job.queue() + "/").startsWith(queue.name() + "/"))
                 .flatMap(queue -> HostList.names(queue.owns()).stream())
                 .toList();
+    }
+
+    /// {@return the nodes on which the job would be a guest: other queues' own, and those that
+    /// share an exclusive domain with them}
+    public static List<String> asGuest(ClusterState state, JobSpec job) {
+        List<String> foreign = owned(state, job, false);
+        if (foreign.isEmpty() || job.topology().exclusive().isEmpty()) {
+            return foreign;
+        }
+        List<NodeSpec> all = state.nodes().stream().map(Node::spec).toList();
+        Stream<String> beside =
+                all.stream()
+                        .filter(here ->
+                                all.stream()
+                                        .anyMatch(there ->
+                                                foreign.contains(there.name())
+                                                        && closes(job, here, there)))
+                        .map(NodeSpec::name);
+        return Stream.concat(foreign.stream(), beside).toList();
+    }
+
+    /// {@return whether the job keeps all others off one node by running on another}
+    public static boolean closes(JobSpec job, NodeSpec here, NodeSpec there) {
+        return job.topology()
+                .exclusive()
+                .filter(level ->
+                        PowerBudget.domainOf(level, here)
+                                .equals(PowerBudget.domainOf(level, there)))
+                .isPresent();
     }
 
     public static boolean hasPortsDown(NodeSpec node) {

@@ -9,6 +9,7 @@ import io.stoker.model.StopRules;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.Level;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.node.NodeSpec;
 import io.stoker.model.plan.Promise;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.queue.QueueSpec;
@@ -73,11 +74,24 @@ public final class ProgressOracle {
                         .thenComparingLong(one -> -one.attempt().epoch());
         for (Job victim :
                 cluster.holders().stream().sorted(victimsFirst).map(Worker::job).toList()) {
-            if (preemptible(victim) && new Quotas(rest).owes(victim.spec(), job.spec())) {
+            if (preemptible(victim)
+                    && !isSparedForQuickerGang(victim)
+                    && new Quotas(rest).owes(victim.spec(), job.spec())) {
                 rest = rest.without(victim::equals);
             }
         }
         return rest != cluster && startsOn(rest, job);
+    }
+
+    /// The end of another gang's `minRun` comes sooner than a stop of an hour or more.
+    private boolean isSparedForQuickerGang(Job victim) {
+        return StopRules.stopMillis(victim.spec()) >= HOUR
+                && cluster.holders().stream()
+                        .map(Worker::job)
+                        .anyMatch(other ->
+                                other.liveAttempt() != null
+                                        && quotas.mayBorrow(other)
+                                        && !preemptible(other));
     }
 
     /// {@return whether jobs of lower priority hold the GPUs or the quota that the job needs}
@@ -173,14 +187,19 @@ public final class ProgressOracle {
                                                 .containsAll(own)
                                         && cluster.holders().stream()
                                                 .anyMatch(one ->
-                                                        one.job() == guest
-                                                                && own.contains(
-                                                                        cluster.nodeOf(
-                                                                                        one
-                                                                                                .allocation())
-                                                                                .spec()
-                                                                                .name())))
+                                                        one.job() == guest && takesAny(one, own)))
                         .fits(job);
+    }
+
+    /// {@return whether a worker runs on one of these nodes, or closes one by its exclusive domain}
+    private boolean takesAny(Worker worker, List<String> nodes) {
+        NodeSpec here = cluster.nodeOf(worker.allocation()).spec();
+        return nodes.contains(here.name())
+                || cluster.state().nodes().stream()
+                        .anyMatch(there ->
+                                nodes.contains(there.spec().name())
+                                        && NodeRules.closes(
+                                                worker.job().spec(), here, there.spec()));
     }
 
     private boolean startsOn(Capacity all, Job job) {
@@ -188,7 +207,7 @@ public final class ProgressOracle {
         Capacity room =
                 all == cluster && quotas.mayBorrow(job)
                         ? all
-                        : all.excluding(NodeRules.owned(cluster.state(), job.spec(), false));
+                        : all.excluding(NodeRules.asGuest(cluster.state(), job.spec()));
         return room.fits(job)
                 && (all == cluster || fitsAfterSlowestStop(room, job))
                 && new Quotas(room).allow(job.spec())
@@ -283,7 +302,7 @@ public final class ProgressOracle {
     private List<String> barredAsGuest(Job job) {
         return quotas.mayBorrow(job) || job.spec().reservation().isPresent()
                 ? List.of()
-                : NodeRules.owned(cluster.state(), job.spec(), false);
+                : NodeRules.asGuest(cluster.state(), job.spec());
     }
 
     /// Strict order lets nothing pass a job that waits for nodes to return.

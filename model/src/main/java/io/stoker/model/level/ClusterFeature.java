@@ -123,6 +123,7 @@ public enum ClusterFeature {
     PRIVATE_VARIABLES(18),
     INTERRUPTED_EXITS(18),
     AGEING_WHILE_READY(18),
+    EXCLUSIVE_GUESTS(18),
     JOB_ACCOUNTS(18);
 
     private final int level;

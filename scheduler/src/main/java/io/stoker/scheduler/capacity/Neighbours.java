@@ -92,6 +92,11 @@ public final class Neighbours {
         }
     }
 
+    /// {@return whether an exclusive job closes the node to all others}
+    public boolean isFenced(int node) {
+        return nodes.knows(node) && nodes.fences[node] > 0;
+    }
+
     /// {@return how many fenced domains the node stands in}
     int fencesAround(int node) {
         int fences = 0;

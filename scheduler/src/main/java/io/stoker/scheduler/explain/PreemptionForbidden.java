@@ -17,12 +17,21 @@ import java.util.function.Predicate;
 public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
 
     public enum Rule {
-        PROTECTED_QUEUE("their queue protects its jobs"),
-        HIGHER_TIER("their queue has a higher tier"),
-        QUOTA("a queue with a quota loses GPUs only to a queue that is within its own quota"),
-        SAME_TIER("under preemption=tier, only a higher tier preempts"),
+        PREEMPTION_OFF(
+                "under preemption=off, no priority or tier preempts; an operator changes that with `stoker policy preemption=tier`, or `preemption=priority`"),
+
+        PROTECTED_QUEUE(
+                "their queue protects its jobs; an operator ends that with `stoker queue set NAME --protected false`"),
+        HIGHER_TIER(
+                "their queue has a higher tier; an operator changes tiers with `stoker queue set NAME --tier N`"),
+        QUOTA(
+                "a queue with a quota loses GPUs only to a queue that is within its own quota; an operator changes quotas with `stoker queue set NAME --quota GPUS`"),
+        SAME_TIER(
+                "under preemption=tier, only a higher tier preempts; an operator lets priorities preempt with `stoker policy preemption=priority`"),
         OTHER_QUEUE(
-                "under the orders fair and multifactor, and where a queue has its own order, a priority preempts only within its queue; `stoker queue set NAME --tier N` reaches across queues");
+                "under the orders fair and multifactor, and where a queue has its own order, a priority preempts only within its queue; `stoker queue set NAME --tier N` reaches across queues"),
+        NOT_PREEMPTIBLE(
+                "they are not preemptible; their owner or an operator can stop them with `stoker requeue JOB`");
 
         private final String text;
 
@@ -37,9 +46,7 @@ public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
             PolicySpec policy,
             PendingJob job,
             Predicate<RunningGang> inTheWay) {
-        if (policy.preemption().equals("off")) {
-            return Optional.empty();
-        }
+
         Tenants tenants = state.running().tenants();
         return state.running().byExpectedEnd().stream()
                 .filter(RunningGang::live)
@@ -47,13 +54,26 @@ public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
                         gang.job().priority() < job.priority()
                                 || tenants.tier(gang.job().spec()) < tenants.tier(job.spec()))
                 .filter(inTheWay)
-                .flatMap(gang -> rule(state, policy, job.spec(), gang.job().spec()).stream())
+                .map(gang -> gang.job().spec())
+                .flatMap(holder ->
+                        rule(state, policy, job.spec(), holder)
+                                .or(() -> ownChoice(holder))
+                                .stream())
                 .min(Comparator.naturalOrder())
                 .map(PreemptionForbidden::new);
     }
 
+    private static Optional<Rule> ownChoice(JobSpec holder) {
+        return holder.preemption().preemptible()
+                ? Optional.empty()
+                : Optional.of(Rule.NOT_PREEMPTIBLE);
+    }
+
     private static Optional<Rule> rule(
             SchedulerState state, PolicySpec policy, JobSpec job, JobSpec holder) {
+        if (policy.preemption().equals("off")) {
+            return Optional.of(Rule.PREEMPTION_OFF);
+        }
         Tenants tenants = state.running().tenants();
         int higher = tenants.tier(job) - tenants.tier(holder);
         boolean otherQueue = !job.queue().equals(holder.queue());

@@ -13,8 +13,10 @@ import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.preemption.Offers.Offer;
 import io.stoker.scheduler.preemption.Rivalry.Rival;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -64,6 +66,7 @@ final class EvictionSearch {
     private final Rivalry rivalry;
     private final boolean anybody;
     private final RunningJobs running;
+    private final NodeOwners owners;
     private final long now;
     private final PendingJob wanted;
     private final Shape.Key gang;
@@ -79,6 +82,7 @@ final class EvictionSearch {
     EvictionSearch(
             FreeIndex free,
             RunningJobs running,
+            NodeOwners owners,
             Placer placer,
             Rivalry rivalry,
             PendingJob wanted,
@@ -87,6 +91,7 @@ final class EvictionSearch {
             int mostSteps) {
         this.free = free;
         this.running = running;
+        this.owners = owners;
         this.placer = placer;
         this.rivalry = rivalry;
         this.anybody = rivalry.mayYield(running, wanted);
@@ -258,7 +263,17 @@ final class EvictionSearch {
             }
         }
         everybody.forEach(each -> inOrder.putIfAbsent(each.gang().epoch(), each));
+        if (!owners.isEmpty()) {
+            inOrder.values().removeIf(each -> isOwnerAgainstJob(each.gang()));
+        }
         return gang.nvlink() ? byNvlinkDomain(inOrder.values()) : List.copyOf(inOrder.values());
+    }
+
+    /// Its power or its key of `apart` may be in the way, but it would stop the job in turn.
+    private boolean isOwnerAgainstJob(RunningGang rival) {
+        BitSet foreign = owners.foreignTo(wanted.spec().queue());
+        return owners.holdsAll(rival.job().spec().queue(), rival.held())
+                && rival.held().stream().allMatch(held -> foreign.get(held.nodeId()));
     }
 
     /// Victims from all over the cluster would make room in no one domain.

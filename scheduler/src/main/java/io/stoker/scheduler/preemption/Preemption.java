@@ -19,6 +19,7 @@ import io.stoker.scheduler.queue.FailedEviction;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.reservation.NodeOwners;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.QuotaRule;
 import io.stoker.scheduler.rule.RuleView;
@@ -63,6 +64,7 @@ public final class Preemption {
 
     private final FreeIndex free;
     private final RunningJobs running;
+    private final NodeOwners owners;
     private final Claims kept;
     private final PendingQueue pending;
     private final PolicySpec policy;
@@ -101,6 +103,7 @@ public final class Preemption {
         this.claimed = claimed;
         this.free = state.free();
         this.running = state.running();
+        this.owners = state.owners();
         this.kept = state.claims();
         this.pending = state.pending();
         this.policy = policy;
@@ -526,7 +529,8 @@ public final class Preemption {
     private EvictionSearch newSearch(PendingJob job) {
         // The search among all gangs that may follow needs steps too.
         int maxSteps = (MOST_STEPS - steps) / (rivalry.sparesProtected() ? 2 : 1);
-        return new EvictionSearch(free, running, placer, rivalry, job, gangOf(job), now, maxSteps);
+        return new EvictionSearch(
+                free, running, owners, placer, rivalry, job, gangOf(job), now, maxSteps);
     }
 
     private void take(PendingJob wanted, long lead, EvictionSearch.Result.Found found) {

@@ -123,6 +123,10 @@ public record RuleContext(
         return ClusterFeature.SCHEDULING_RULES.isOn(featureLevel);
     }
 
+    boolean countsExclusiveDomainsAsGuests() {
+        return ClusterFeature.EXCLUSIVE_GUESTS.isOn(featureLevel);
+    }
+
     /// What a cluster must use for a rule to matter, so that an unused rule costs nothing.
     enum When {
         ALWAYS,

@@ -18,6 +18,7 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
@@ -106,6 +107,7 @@ class EvictionSearchPropertyTest {
         return new EvictionSearch(
                         free,
                         running,
+                        new Windows(free).selections().owners(),
                         new Placer(free, BEST_FIT),
                         Rivalry.byPriority(running, NOW),
                         wanted,

@@ -15,6 +15,7 @@ import io.stoker.scheduler.job.Progress;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
@@ -42,6 +43,7 @@ final class EvictionSearchTest {
         return new EvictionSearch(
                         free,
                         running,
+                        new Windows(free).selections().owners(),
                         new Placer(free, bestFit),
                         Rivalry.byPriority(running, NOW),
                         wanted,
