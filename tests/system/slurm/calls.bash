@@ -25,6 +25,11 @@ is_gone() { [[ -z $(squeue -h -j "$J" 2>/dev/null) ]]; }
 is_in() { [[ $(squeue -h -j "$J" -o %T | sort -u) = "$1" ]]; }
 is_accounted() { sacct -Xn -j "$J" -o Partition | grep -q '[a-z]' && ! sacct -Xn -j "$J" -o State | grep -qE 'PENDING|RUNNING|REQUEUED'; }
 
+# Says whether the job became eligible after its submission, and started after that.
+eligibility() {
+  SLURM_TIME_FORMAT=%s sacct -XnP -j "$J" -o Submit,Eligible,Start |
+    awk -F'|' '{ print ($2 - $1 >= 2 ? "eligible later" : "eligible at once") ($3 >= $2 ? ", then started" : "") }'
+}
 # Runs a script to its end, and prints its output: job SCRIPT [OPTION...]
 job() {
   submit "$1" -o out -e err "${@:2}" || return

@@ -45,7 +45,7 @@ record JobJson(Views views, long now) {
                 .put("restart_cnt", job.requeues())
                 .put("resv_name", spec.reservation().orElse(""))
                 .number("submit_time", job.submittedAt() / 1_000)
-                .number("eligible_time accrue_time", SlurmWords.eligibleAt(job) / 1_000)
+                .number("eligible_time", SlurmWords.eligibleAt(job) / 1_000).number("accrue_time", SlurmWords.accrueAt(job) / 1_000)
                 .number("start_time", SlurmWords.startAt(job, views, now) / 1_000)
                 .number("end_time", SlurmWords.endAt(job, views, now) / 1_000)
                 .number("deadline", spec.time().deadlineAt() / 1_000)

@@ -71,6 +71,7 @@ record JobRecord(Views views, long now, TimeStyle style) {
                         .formatted(
                                 style.text(job.submittedAt()),
                                 style.text(SlurmWords.eligibleAt(job))),
+                "AccrueTime=" + style.text(SlurmWords.accrueAt(job)),
                 "StartTime=%s EndTime=%s Deadline=%s"
                         .formatted(
                                 style.text(SlurmWords.startAt(job, views, now)),

@@ -246,6 +246,11 @@ final class SlurmWords {
         return open ? 0 : Math.max(job.queuedAt(), job.pausedUntil());
     }
 
+    /// {@return the time that its ageing counts from}
+    static long accrueAt(JobImage job) {
+        return eligibleAt(job) == 0 ? 0 : job.age().since(eligibleAt(job));
+    }
+
     static long waitedMillis(JobImage job, long now) {
         long until =
                 attempt(job)
