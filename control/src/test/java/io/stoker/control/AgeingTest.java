@@ -12,6 +12,8 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.command.Command;
 import io.stoker.model.policy.PolicySpec;
+import io.stoker.scheduler.explain.PreemptionForbidden;
+import io.stoker.scheduler.job.PendingJob;
 import org.junit.jupiter.api.Test;
 
 class AgeingTest {
@@ -65,7 +67,7 @@ class AgeingTest {
         theatre.submit(JobSpec.named("passed"));
         theatre.joinReal("n1", 1, 0);
         theatre.startAll(low);
-        theatre.submit(JobSpec.named("later"));
+        long later = theatre.submit(JobSpec.named("later"));
         theatre.pass(30 * HOUR);
         assertThat(theatre.stateOf(low)).isEqualTo(JobState.RUNNING);
         assertThat(
@@ -75,6 +77,15 @@ class AgeingTest {
                                 .pending()
                                 .priority())
                 .isEqualTo(500);
+
+        PendingJob waits = theatre.state().pending().job(later).orElseThrow();
+        assertThat(
+                        PreemptionForbidden.of(
+                                theatre.state().scheduling(),
+                                theatre.state().policy(),
+                                waits,
+                                _ -> true))
+                .contains(new PreemptionForbidden(PreemptionForbidden.Rule.PASSED_IN_LINE));
 
         theatre.submit(JobSpec.named("high").withPriority(900));
         theatre.pass(1_000);

@@ -31,7 +31,9 @@ public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
         OTHER_QUEUE(
                 "under the orders fair and multifactor, and where a queue has its own order, a priority preempts only within its queue; `stoker queue set NAME --tier N` reaches across queues"),
         NOT_PREEMPTIBLE(
-                "they are not preemptible; their owner or an operator can stop them with `stoker requeue JOB`");
+                "they are not preemptible; their owner or an operator can stop them with `stoker requeue JOB`"),
+        PASSED_IN_LINE(
+                "they waited long enough to pass a job of this priority, and count as of that priority; their owner or an operator can stop them with `stoker requeue JOB`");
 
         private final String text;
 
@@ -51,22 +53,26 @@ public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
         return state.running().byExpectedEnd().stream()
                 .filter(RunningGang::live)
                 .filter(gang ->
-                        gang.job().priority() < job.priority()
+                        gang.job().spec().priority() < job.priority()
                                 || tenants.tier(gang.job().spec()) < tenants.tier(job.spec()))
                 .filter(inTheWay)
-                .map(gang -> gang.job().spec())
+                .map(RunningGang::job)
                 .flatMap(holder ->
-                        rule(state, policy, job.spec(), holder)
-                                .or(() -> ownChoice(holder))
+                        rule(state, policy, job.spec(), holder.spec())
+                                .or(() -> ofHolder(holder, job))
                                 .stream())
                 .min(Comparator.naturalOrder())
                 .map(PreemptionForbidden::new);
     }
 
-    private static Optional<Rule> ownChoice(JobSpec holder) {
-        return holder.preemption().preemptible()
-                ? Optional.empty()
-                : Optional.of(Rule.NOT_PREEMPTIBLE);
+    private static Optional<Rule> ofHolder(PendingJob holder, PendingJob job) {
+        if (!holder.spec().preemption().preemptible()) {
+            return Optional.of(Rule.NOT_PREEMPTIBLE);
+        }
+        boolean raised = holder.priority() > holder.spec().priority();
+        return raised && holder.priority() >= job.priority()
+                ? Optional.of(Rule.PASSED_IN_LINE)
+                : Optional.empty();
     }
 
     private static Optional<Rule> rule(
