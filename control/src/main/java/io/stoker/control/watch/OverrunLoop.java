@@ -96,7 +96,7 @@ public final class OverrunLoop implements Loop {
     }
 
     private void watch(long epoch, ClusterState state, Actions actions) {
-        if (!state.reservations().isEmpty() || state.scheduling().running().tenants().anyLimit()) {
+        if (!state.reservations().isEmpty() || state.scheduling().running().tenants().anyBudget()) {
             watched(epoch, state).ifPresent(gang -> lookAt(expectedEnd(gang), gang, actions));
         }
     }

@@ -63,6 +63,12 @@ final class JobLimitRule implements Rule {
                 .toList();
     }
 
+    private boolean binds(QueueSpec queue) {
+        return perUser
+                ? queue.limitsUsers()
+                : queue.maxGpuMilli() > 0 || queue.maxJobsRunning() > 0;
+    }
+
     private List<QueueSpec> limiting(JobSpec job) {
         return context.tenants().tree().limiting(job);
     }
@@ -70,7 +76,7 @@ final class JobLimitRule implements Rule {
     private Optional<PendingReason> refuses(Run run, QueueSpec queue) {
         long maxGpus = perUser ? queue.maxGpuMilliPerUser() : queue.maxGpuMilli();
         int maxJobs = perUser ? queue.maxJobsPerUser() : queue.maxJobsRunning();
-        if (maxGpus == 0 && maxJobs == 0) {
+        if (!binds(queue)) {
             return Optional.empty();
         }
         String name = queue.name();
@@ -127,6 +133,9 @@ final class JobLimitRule implements Rule {
     @Override
     public void count(Run run) {
         for (QueueSpec queue : limiting(run.spec())) {
+            if (!binds(queue)) {
+                continue;
+            }
             Planned more = planned(queue.name(), run.spec());
             more.jobs += run.jobs();
             more.gpuMilli += run.gpuMilli();
@@ -138,6 +147,10 @@ final class JobLimitRule implements Rule {
     @Override
     public void release(RunningGang gang, int sign) {
         for (QueueSpec queue : limiting(gang.job().spec())) {
+            if (!binds(queue)) {
+                continue;
+            }
+
             Planned more = planned(queue.name(), gang.job().spec());
             more.jobs -= sign;
             more.gpuMilli -= sign * gang.heldGpuMilli();

@@ -138,6 +138,7 @@ public record RuleContext(
         PROMISES,
         POWER_BUDGETS,
         LIMITS,
+        BUDGETS,
         QUOTAS,
         RECLAIM,
         OWNERS,
@@ -162,6 +163,7 @@ public record RuleContext(
             case PROMISES -> !promised.isEmpty();
             case POWER_BUDGETS -> free.power().active();
             case LIMITS -> isCurrentLevel() && tenants().anyLimit();
+            case BUDGETS -> isCurrentLevel() && tenants().anyBudget();
             case QUOTAS -> isCurrentLevel() && tenants().anyQuota();
             case SHARES -> ClusterFeature.QUOTA_SHARES.isOn(featureLevel) && uses(When.QUOTAS);
             case RECLAIM -> preempts && uses(When.QUOTAS);

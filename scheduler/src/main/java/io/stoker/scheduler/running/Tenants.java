@@ -274,6 +274,10 @@ public final class Tenants {
         return withLimit > 0;
     }
 
+    public boolean anyBudget() {
+        return withBudget > 0;
+    }
+
     /// {@return whether no limit, budget or quota concerns the queue}
     public boolean isUnlimited(String queue) {
         return !anyQuota() && (withLimit == 0 || tree.limiting(queue).isEmpty());
