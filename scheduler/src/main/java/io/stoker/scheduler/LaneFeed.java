@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,17 +49,6 @@ final class LaneFeed {
 
     /// With up to so many waiting shapes, each takes its turn and has a reason of its own.
     private static final int FEW_SHAPES = 32;
-
-    /// Finding the idle turns costs a step for each lane, or for each shape where the rules are
-    /// asked. A cycle with so many changes that either exceeds this for each waiting shape takes
-    /// the turns instead.
-    private static final int REVIEW_STEPS_PER_SHAPE = 4;
-
-    private static final int MIN_REVIEWS = 32;
-
-    /// After a start or claim, the lanes are reviewed once one idle turn for so many of them has
-    /// gone by. Starts come in runs, and a review after each would be most of a cycle's work.
-    private static final int LANES_PER_IDLE_TURN = 16;
 
     private static final class Feed implements LastStart.Turns {
         private final Lane lane;
@@ -118,6 +106,7 @@ final class LaneFeed {
     private final Set<Shape> ahead = new LinkedHashSet<>();
     private final RuleRefusals refusals;
     private final LastStart lastStart;
+    private final LaneReviews reviews;
 
     /// The feeds of `others` by queue, until the queue's first turn. Most changes come before that,
     /// and then cost them no review.
@@ -126,17 +115,7 @@ final class LaneFeed {
     private boolean skips;
     private int taken;
     private int claims;
-    private int reviews;
-
-    /// Starts and claims at the last review, and at the last turn.
-    private int reviewedAt;
-
-    private int decided;
-    private int idleTurns;
-    private boolean anyVictim;
     private @Nullable IdleTurns idle;
-    private boolean reviewDue;
-    private OptionalLong windowMillis = OptionalLong.empty();
 
     /// Whether jobs are left out that had their turn in an earlier cycle of this round.
     private boolean resumed;
@@ -148,6 +127,7 @@ final class LaneFeed {
         this.line = line;
         this.refusals = new RuleRefusals(draft);
         this.lastStart = new LastStart(draft, guard);
+        this.reviews = new LaneReviews(draft, guard, trial);
         this.walk = draft.queue.lanes().nextWalk();
     }
 
@@ -242,7 +222,7 @@ final class LaneFeed {
     }
 
     void reservationChanged() {
-        reviewDue = true;
+        reviews.require();
     }
 
     void resume() {
@@ -264,7 +244,7 @@ final class LaneFeed {
 
     /// No GPUs are left for the demand: the very next job of each shape may ask for preemption.
     void exhausted(Demand demand) {
-        reviewDue = true;
+        reviews.require();
         for (Shape shape : ahead) {
             if (shape.demand() == demand
                     && shape.rest() == Shape.Rest.READY
@@ -299,10 +279,7 @@ final class LaneFeed {
             afterPreemption(feed, draft.preemption.get());
         }
         int now = draft.placements.size() + claims;
-        idleTurns = now != decided ? 0 : idleTurns + 1;
-        decided = now;
-        // Starts and claims only take room and quota, so the turns that are skipped stay idle.
-        reviewDue |= now != reviewedAt && idleTurns >= others.size() / LANES_PER_IDLE_TURN;
+        reviews.afterTurn(now, others.size());
         if (skips ? now != taken : maySkip()) {
             taken = now;
             if (!skips && !large.isEmpty()) {
@@ -315,8 +292,9 @@ final class LaneFeed {
         if (due) {
             feed.offered = null;
         }
-        if (!others.isEmpty()) {
-            reviewIdleTurns();
+        if (!others.isEmpty() && reviews.isDue(others.size())) {
+            idle = reviews.begin(refusals);
+            skipIdleTurns(others, idle);
         }
         if (due && feed.offered == null) {
             offer(feed);
@@ -339,36 +317,6 @@ final class LaneFeed {
     private void add(Feed feed, Shape shape) {
         feed.inLine++;
         line.add(shape);
-    }
-
-    private OptionalLong window() {
-        if (reviews >= MIN_REVIEWS && (long) reviews * others.size() > maxReviewSteps()
-                || trial.unpassed().isPresent()) {
-            return OptionalLong.empty();
-        }
-        if (guard.head().isPresent()) {
-            return guard.windowMillis();
-        }
-        return draft.rules.quota().isPresent()
-                ? OptionalLong.of(Openings.ANY)
-                : OptionalLong.empty();
-    }
-
-    private void reviewIdleTurns() {
-        OptionalLong window = window();
-        if (window.equals(windowMillis) && (!reviewDue || window.isEmpty())) {
-            return;
-        }
-        windowMillis = window;
-        reviewDue = false;
-        reviewedAt = decided;
-        reviews++;
-        idle = new IdleTurns(draft, guard, window, refusals.asked() < maxReviewSteps());
-        skipIdleTurns(others, idle);
-    }
-
-    private long maxReviewSteps() {
-        return (long) REVIEW_STEPS_PER_SHAPE * draft.queue.shapeCount();
     }
 
     private void skipIdleTurns(List<Feed> some, IdleTurns turns) {
@@ -468,11 +416,7 @@ final class LaneFeed {
         Optional<Preemption.Miss> miss = preemption.takeMiss();
         if (claims != preemption.claims().size()) {
             claims = preemption.claims().size();
-            // The first victim changes what QuotaScreen proves, and any may change who can reclaim.
-            reviewDue |=
-                    !anyVictim && !preemption.evictions().isEmpty()
-                            || trial.borrowed.isProvisional();
-            anyVictim = !preemption.evictions().isEmpty();
+            reviews.claimed(!preemption.evictions().isEmpty());
             large.forEach(this::forgetMisses);
         } else if (miss.isPresent()
                 && feed.openings.isPresent()
