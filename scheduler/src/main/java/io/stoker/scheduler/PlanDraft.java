@@ -13,6 +13,7 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.defrag.Defragmentation;
 import io.stoker.scheduler.elastic.ElasticShrink;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.line.ShapeCursors;
 import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.placement.Placer;

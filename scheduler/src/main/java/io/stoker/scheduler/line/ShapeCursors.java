@@ -1,4 +1,4 @@
-package io.stoker.scheduler;
+package io.stoker.scheduler.line;
 
 import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.Shape;
@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 
 /// Moves the head of each shape past the jobs that had their turn in one cycle, and back at its
 /// end.
-final class ShapeCursors {
+public final class ShapeCursors {
     private final List<Shape> served = new ArrayList<>();
 
     /// Moves the head of a shape other than by one job.
-    void move(Shape shape, Consumer<JobCursor> how) {
+    public void move(Shape shape, Consumer<JobCursor> how) {
         JobCursor cursor = shape.placed();
         boolean first = cursor.passed() == 0;
         boolean left = cursor.atEnd();
@@ -28,7 +28,7 @@ final class ShapeCursors {
     }
 
     /// Makes the shape's next job its head; a shape without one leaves the heaps for this cycle.
-    void pass(Shape shape) {
+    public void pass(Shape shape) {
         if (shape.placed().passed() == 0) {
             served.add(shape);
         }
@@ -45,7 +45,7 @@ final class ShapeCursors {
     }
 
     /// The same for all tasks of an array that are alike: none of them would do.
-    void skip(Shape shape) {
+    public void skip(Shape shape) {
         if (shape.placed().passed() == 0) {
             served.add(shape);
         }
@@ -54,7 +54,7 @@ final class ShapeCursors {
     }
 
     /// Makes each shape's first job its head again.
-    void reset() {
+    public void reset() {
         for (Shape shape : served) {
             putBack(shape);
         }
