@@ -95,7 +95,14 @@ public record QueueAdmission(
 
     private static QueueAdmission set(
             String queue, Function<String, @Nullable QueueSpec> queues, int featureLevel) {
-        boolean nested = queue.contains("/") && ClusterFeature.NESTED_LIMITS.isOn(featureLevel);
+        if (queue.indexOf('/') < 0) {
+            return queues.apply(queue) instanceof QueueSpec top
+                    ? top.limits().hardBudget()
+                            ? top.admission().withBoundedGrace()
+                            : top.admission()
+                    : OPEN;
+        }
+        boolean nested = ClusterFeature.NESTED_LIMITS.isOn(featureLevel);
         QueueAdmission rules = OPEN;
         boolean hardBudget = false;
         for (String name : QueuePath.upward(queue).reversed()) {

@@ -234,8 +234,10 @@ public final class Rules {
 
     /// Counts a run that is planned and not yet part of the state.
     public void count(Run run) {
-        for (QueueSpec queue : context.tenants().tree().limiting(run.spec())) {
-            countedByQueue.merge(queue.name(), 1, Integer::sum);
+        if (context.tenants().anyLimit()) {
+            for (QueueSpec queue : context.tenants().tree().limiting(run.spec())) {
+                countedByQueue.merge(queue.name(), 1, Integer::sum);
+            }
         }
         for (Rule rule : rules) {
             rule.count(run);

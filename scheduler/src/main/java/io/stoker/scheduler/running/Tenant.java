@@ -73,7 +73,7 @@ final class Tenant {
 
     /// {@return the GPUs that its budgets pay for}
     long chargedGpuMilli() {
-        return held.gpuMilli() + below.gpuMilli();
+        return hasChildren ? held.gpuMilli() + below.gpuMilli() : held.gpuMilli();
     }
 
     /// {@return the same by type}
@@ -92,8 +92,15 @@ final class Tenant {
             if (spending != null) {
                 spending.expire(usage.at(), now);
             }
-            usage.charge(now, chargedMeters(), prices, spec.limits());
-            usage.settle(now, held.amounts, chargedGpuMilli(), spec, halfLifeMillis);
+            if (spec.limits().hasBudget()) {
+                usage.charge(now, chargedMeters(), prices, spec.limits());
+            }
+            usage.settle(
+                    now,
+                    held.amounts,
+                    spec.hasBudget() ? chargedGpuMilli() : 0,
+                    spec,
+                    halfLifeMillis);
         }
     }
 
@@ -148,7 +155,8 @@ final class Tenant {
         }
     }
 
-    void countWorker(JobSpec job, Allocation worker, int sign) {
+    /// @param charged whether its budgets pay for the job
+    void countWorker(JobSpec job, Allocation worker, int sign, boolean charged, long now) {
         counted.add(job.realm(), worker, sign);
         Held user = ofUser(job.user());
         user.add(job.realm(), worker, sign);
@@ -157,12 +165,11 @@ final class Tenant {
         } else {
             releases++;
         }
-    }
-
-    void chargeUser(String user, long gpuMilli, long now) {
-        ofUser(user).chargedGpuMilli += gpuMilli;
-        if (spending != null) {
-            spending.hold(user, gpuMilli, now);
+        if (charged) {
+            user.chargedGpuMilli += sign * worker.gpuMilli();
+            if (spending != null) {
+                spending.hold(job.user(), sign * worker.gpuMilli(), now);
+            }
         }
     }
 

@@ -23,9 +23,6 @@ public final class TenantTree {
     /// False in journals of releases before 0.6.0, where each queue counted alone.
     private boolean nested = true;
 
-    private String lastName = "";
-    private @Nullable Tenant last;
-
     TenantTree() {}
 
     static boolean hasLimit(QueueSpec queue) {
@@ -99,12 +96,7 @@ public final class TenantTree {
     }
 
     @Nullable Tenant find(String name) {
-        // Each rule asks about the same job's queue in turn.
-        if (!name.equals(lastName) || last == null) {
-            lastName = name;
-            last = byName.get(name);
-        }
-        return last;
+        return byName.get(name);
     }
 
     Tenant add(String name) {
@@ -150,7 +142,6 @@ public final class TenantTree {
 
     /// Drops the names that are neither one of these queues nor above one.
     void retain(NavigableSet<String> queues) {
-        last = null;
         byName.keySet().removeIf(name -> !queues.contains(name) && below(queues, name).isEmpty());
     }
 

@@ -159,7 +159,7 @@ public final class Tenants {
         if (sign > 0) {
             countJob(job, 1);
         }
-        gang.held().forEach(worker -> countWorker(job, worker, sign));
+        gang.held().forEach(worker -> countWorker(tenant(job.queue()), job, worker, sign));
         if (sign < 0) {
             countJob(job, -1);
         }
@@ -408,9 +408,9 @@ public final class Tenants {
     }
 
     /// {@return those whose limits on GPUs and jobs count a job, each once}
-    private List<Tenant> counting(JobSpec job) {
+    private List<Tenant> counting(Tenant own, JobSpec job) {
         return JobQueues.others(job).isEmpty()
-                ? tenant(job.queue()).line
+                ? own.line
                 : JobQueues.of(job).stream()
                         .flatMap(queue -> tenant(queue).line.stream())
                         .distinct()
@@ -418,7 +418,7 @@ public final class Tenants {
     }
 
     private void countJob(JobSpec job, int sign) {
-        for (Tenant tenant : counting(job)) {
+        for (Tenant tenant : counting(tenant(job.queue()), job)) {
             tenant.countJob(job.user(), sign);
             if (sign < 0) {
                 eased(tenant);
@@ -426,12 +426,10 @@ public final class Tenants {
         }
     }
 
-    private void countWorker(JobSpec job, Allocation worker, int sign) {
-        for (Tenant tenant : counting(job)) {
-            tenant.countWorker(job, worker, sign);
-            if (tree.counts(tenant.spec.name(), job.queue())) {
-                tenant.chargeUser(job.user(), sign * worker.gpuMilli(), now);
-            }
+    private void countWorker(Tenant own, JobSpec job, Allocation worker, int sign) {
+        for (Tenant tenant : counting(own, job)) {
+            boolean charged = tenant == own || own.line.contains(tenant);
+            tenant.countWorker(job, worker, sign, charged, now);
             if (sign < 0) {
                 eased(tenant);
             }
@@ -457,7 +455,7 @@ public final class Tenants {
         for (Tenant above : settleAbove(tenant)) {
             above.below.add(job.realm(), worker, sign);
         }
-        countWorker(job, worker, sign);
+        countWorker(tenant, job, worker, sign);
         users.hold(job, worker, sign);
     }
 
