@@ -292,7 +292,7 @@ class JobActionsTest {
                                 + "\"dollarWindowSeconds\":0.0,\"maxMemoryMib\":0,"
                                 + "\"maxNetworkMbps\":0,\"maxStorageMib\":0,\"tier\":0,\"protected\":false,"
                                 + "\"idleGpusSeconds\":0.0,\"idleAction\":\"warn\",\"powerWatts\":0,\"noInherit\":\"none\","
-                                + "\"owns\":\"none\"}");
+                                + "\"owns\":\"none\",\"budgetPerUserGpuSeconds\":0.0,\"budgetPerUserWindowSeconds\":0.0}");
     }
 
     @Test
