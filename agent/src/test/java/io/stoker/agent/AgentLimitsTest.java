@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.ManagedChannel;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.model.Cause;
+import io.stoker.model.FailureRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LaunchRulesBuilder;
@@ -88,7 +89,16 @@ class AgentLimitsTest {
         WorkerExited text = controller.awaitExited(1, 1, 0);
         WorkerExited batch = controller.awaitExited(2, 1, 0);
 
-        assertThat(text.getCause()).isEqualTo("SUCCESS");
+        assertThat(text.getCause()).isEqualTo("OUT_OF_MEMORY");
+        var ignore =
+                new FailureRules.Rule(
+                        List.of(Cause.OUT_OF_MEMORY), List.of(), FailureRules.Action.IGNORE);
+        controller.start(
+                3,
+                1,
+                0,
+                piped.withFailures(new FailureRules(List.of(ignore), 0, 0, true, true, 0, 0)));
+        assertThat(controller.awaitExited(3, 1, 0).getCause()).isEqualTo("SUCCESS");
         assertThat(text.getMemoryKill()).isTrue();
         assertThat(controller.log(1, 1, 0)).contains("memory limit of 48 MiB");
         assertThat(batch.getCause()).isEqualTo("OUT_OF_MEMORY");

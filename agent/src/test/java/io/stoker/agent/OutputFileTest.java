@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
+import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.OutputRules;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.spec.sbatch.OptionVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a worker prints goes into its log, and into a file that its job names.
 class OutputFileTest {
@@ -103,12 +107,56 @@ class OutputFileTest {
     }
 
     @Test
-    void aFileThatCannotBeWrittenStopsNothing() {
-        int code = run(1, "echo there; exit 3", new OutputRules("/proc/nowhere/x", false));
+    void aFileThatCannotBeMadeFailsTheJobBeforeItsProgramRuns() throws IOException {
+        Files.createFile(directory.resolve("logs"));
 
-        assertThat(code).isEqualTo(3);
+        assertThat(run(1, "echo there", new OutputRules("logs/x", false))).isEqualTo(73);
+        assertThat(controller.awaitExited(1, 1, 0).getCause()).isEqualTo("USER_ERROR");
         assertThat(controller.log(1, 1, 0))
-                .contains("output: '/proc/nowhere/x' cannot be written")
-                .contains("there\n");
+                .contains("output: 'logs/x' cannot be written")
+                .doesNotContain("there");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/dev/full, /dev/full", "/dev/full, errors", "out, /dev/full"})
+    void anIncompleteFileFailsTheJob(String output, String errors) {
+        JobSpec spec =
+                AgentProcessTest.script("echo one; echo two >&2")
+                        .withEnvironment(new TreeMap<>(Map.of(OptionVariables.ERROR_FILE, errors)))
+                        .withWorkingDirectory(directory.toString())
+                        .withOutput(new OutputRules(output, false));
+        controller.start(1, 1, 0, spec);
+
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isEqualTo(74);
+        assertThat(controller.log(1, 1, 0)).contains("one\n", "two\n", "'/dev/full' is incomplete");
+    }
+
+    @Test
+    void aFolderThatTheJobBreaksIsNotTheNodesFault() {
+        run(1, "rm -r logs; touch logs", new OutputRules("logs/x", false));
+
+        assertThat(controller.awaitExited(1, 1, 0).getCause()).isEqualTo("USER_ERROR");
+    }
+
+    @Test
+    void theFileGetsWhatIsPrintedInTheGracePeriodAfterTheProgramHasEnded() {
+        String script =
+                """
+                sh -c 'trap "sleep 1; echo saved; exit" TERM; echo ready; while :; do sleep 0.1; done' 2>/dev/null &
+                wait\
+                """;
+        Path file = directory.resolve("out");
+        controller.start(
+                1,
+                1,
+                0,
+                AgentProcessTest.script(script)
+                        .withOutput(new OutputRules(file.toString(), false)));
+        TestWaits.await().until(() -> controller.log(1, 1, 0).contains("ready"));
+
+        controller.stop(1, 1, 0, Cause.PREEMPTED, 20_000);
+        controller.awaitExited(1, 1, 0);
+
+        assertThat(file).content().containsOnlyOnce("ready").containsOnlyOnce("saved");
     }
 }

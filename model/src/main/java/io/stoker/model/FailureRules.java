@@ -78,7 +78,9 @@ public record FailureRules(
         /// It waits for somebody to release it, and has all its retries then.
         HOLD,
         /// It has failed.
-        FAIL
+        FAIL,
+        /// The kill of a process for its memory is no failure if the worker then exits with 0.
+        IGNORE
     }
 
     /// What becomes of failures of some kinds.
@@ -107,6 +109,12 @@ public record FailureRules(
                 throw new IllegalArgumentException(
                         "cause: expected some of %s, found %s".formatted(CAUSES, causes));
             }
+            if (action == Action.IGNORE
+                    && !(causes.equals(List.of(Cause.OUT_OF_MEMORY)) && exitCodes.isEmpty())) {
+                throw new IllegalArgumentException(
+                        "action: expected ignore only with the cause outOfMemory and no exitCodes, found %s and %s"
+                                .formatted(causes, exitCodes));
+            }
             for (int code : exitCodes) {
                 if (code < 1 || code > LAST_CODE) {
                     throw new IllegalArgumentException(
@@ -116,7 +124,8 @@ public record FailureRules(
         }
 
         private boolean fits(WorkerExit exit) {
-            return (causes.isEmpty() || causes.contains(exit.cause()))
+            return action != Action.IGNORE
+                    && (causes.isEmpty() || causes.contains(exit.cause()))
                     && (exitCodes.isEmpty() || exitCodes.contains(exit.code()));
         }
     }
@@ -129,6 +138,16 @@ public record FailureRules(
     /// {@return the first rule that fits an end}
     public Optional<Rule> ruleFor(WorkerExit exit) {
         return rules.stream().filter(rule -> rule.fits(exit)).findFirst();
+    }
+
+    /// {@return whether a worker may succeed although one of its processes was killed for memory}
+    public boolean ignoresMemoryKills() {
+        for (Rule rule : rules) {
+            if (rule.action() == Action.IGNORE) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// {@return whether a rule speaks of this exit code, which then means what the rule says}

@@ -30,7 +30,8 @@ final class FailureCodec {
                     FailureRule.newBuilder()
                             .addAllCauses(rule.causes().stream().map(Cause::name).toList())
                             .addAllExitCodes(rule.exitCodes())
-                            .setAction(encode(rule.action())));
+                            .setAction(encode(rule.action()))
+                            .setIgnored(rule.action() == Action.IGNORE));
         }
         return message.build();
     }
@@ -43,7 +44,8 @@ final class FailureCodec {
             for (String name : rule.getCausesList()) {
                 causes.add(WordsCodec.cause(name));
             }
-            rules.add(new Rule(causes, rule.getExitCodesList(), decode(rule.getAction())));
+            Action action = rule.getIgnored() ? Action.IGNORE : decode(rule.getAction());
+            rules.add(new Rule(causes, rule.getExitCodesList(), action));
         }
         return new FailureRules(
                 rules,
@@ -57,7 +59,8 @@ final class FailureCodec {
 
     private static FailureAction encode(Action action) {
         return switch (action) {
-            case RETRY -> FailureAction.FAILURE_ACTION_RETRY;
+            // An agent of 0.5.0 would refuse a job with an action that it does not know.
+            case RETRY, IGNORE -> FailureAction.FAILURE_ACTION_RETRY;
             case AVOID_NODE -> FailureAction.FAILURE_ACTION_AVOID_NODE;
             case HOLD -> FailureAction.FAILURE_ACTION_HOLD;
             case FAIL -> FailureAction.FAILURE_ACTION_FAIL;

@@ -188,7 +188,7 @@ abstract class RandomJobs extends RandomValues {
                                 new FailureRules.Rule(
                                         list(3, () -> FailureRules.Rule.CAUSES.get(draws.below(6))),
                                         list(3, () -> 1 + draws.below(255)),
-                                        one(FailureRules.Action.values()))),
+                                        FailureRules.Action.values()[draws.below(4)])),
                 positiveLong(),
                 positiveLong(),
                 draws.happens(0.5),

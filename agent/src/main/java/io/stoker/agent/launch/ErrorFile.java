@@ -13,10 +13,10 @@ final class ErrorFile {
             writable() {
               case $1 in /dev/stdout|/dev/stderr) return 1 ;; */*) command -p mkdir -p -- "${1%/*}" 2>/dev/null ;; esac
               if [ "$_first" ]; then true > "$1"; else true >> "$1"; fi 2>/dev/null && return
-              echo "stoker: $2: '$1' cannot be written; \\`stoker logs\\` has it all" >&2
-              return 1
+              echo "stoker: $2: '$1' cannot be written; name a file in a folder that the job may write to" >&2
+              exit 73
             }
-            copy() { PATH=/usr/bin:/bin:$PATH; exec tee -a -- "$1"; }
+            copy() { PATH=/usr/bin:/bin:$PATH; tee -a -- "$1" || echo "$1" >&5; }
             writable "$_output" output || _output=/dev/null
             writable "$_errors" error || _errors=$_output
             command -p mkfifo "$_pipe.1" "$_pipe.2" "$_pipe.end" || exit 126
@@ -29,7 +29,11 @@ final class ErrorFile {
             (exec "$@" >&3 2>&4 3>&- 4>&- 5<&-); code=$?
             exec 3>&- 4>&-
             PATH=/usr/bin:/bin:$PATH
-            timeout 3 cat <&5
+            _lost=$(timeout 3 cat <&5)
+            if [ "$_lost" ]; then
+              echo "stoker: output: '$_lost' is incomplete: its disk or quota may be full; \\`stoker logs\\` has it all" >&2
+              [ $code != 0 ] || code=74
+            fi
             exit $code
             """;
 

@@ -1,5 +1,6 @@
 package io.stoker.agent.launch;
 
+import io.stoker.agent.workdir.OutputCopy;
 import io.stoker.model.OutputRules;
 import io.stoker.model.feature.RefusedStarts;
 import io.stoker.model.worker.Order;
@@ -14,16 +15,17 @@ import java.util.Optional;
 /// A small shell program around the worker's own copies the log. It does so as the job's user, so
 /// that a file's name gives no rights that the job does not have, and goes on until the worker has
 /// ended, whatever signals its group gets. An image may have no `tail` that knows when to end, as
-/// that of busybox; then the log is copied piece by piece.
+/// that of busybox; then the log is copied piece by piece. A file that cannot be made, or stays
+/// incomplete, fails the worker.
 public final class OutputFile {
 
     private static final String TEXT =
             """
-            _log=$1 _file=$2 _first=$3; shift 3
+            _log=$1 _file=$2 _first=$3 _copied=$4; shift 4
             case $_file in */*) [ -d "${_file%/*}" ] || mkdir -p -- "${_file%/*}" 2>/dev/null ;; esac
             if [ "$_first" ]; then true > "$_file"; else true >> "$_file"; fi 2>/dev/null || {
-              echo "stoker: output: '$_file' cannot be written; \\`stoker logs\\` has it all" >&2
-              exec "$@"
+              echo "stoker: output: '$_file' cannot be written; name a file in a folder that the job may write to" >&2
+              exit 73
             }
             # Before they are there: the program may signal its whole group at once.
             trap '' HUP INT TERM
@@ -34,7 +36,7 @@ public final class OutputFile {
                 kill -0 "$_end" 2>/dev/null || last=1
                 size=$(wc -c < "$_log")
                 if [ "$size" -gt "$at" ]; then
-                  tail -c "+$((at + 1))" "$_log" | head -c "$((size - at))"
+                  tail -c "+$((at + 1))" "$_log" | head -c "$((size - at))" || return
                   at=$size
                 elif [ -z "$last" ]; then
                   sleep 0.2 2>/dev/null || sleep 1
@@ -42,20 +44,28 @@ public final class OutputFile {
               done
             }
             (
+              trap '' QUIT USR1 USR2 ALRM
               if tail --pid=1 -c 0 /dev/null 2>/dev/null; then
                 exec tail -s 0.2 -c +1 -F --pid=$_end -- "$_log" 2>/dev/null >> "$_file"
               elif command -v tail head wc sleep >/dev/null; then
                 pieces 2>/dev/null >> "$_file"
               else
                 echo "stoker: output: '$_file' stays empty, because the image lacks tail, head, wc or sleep" >&2
+                exit 1
               fi
             ) & _copy=$!
             trap - HUP INT
             trap : TERM
             "$@"; code=$?
+            [ ! -e "${_log%/*}/stopped" ] || { wc -c < "$_log" > "$_copied"; } 2>/dev/null
             kill -KILL $_end; wait $_end 2>/dev/null
             # A change of the log wakes tail, which would otherwise look for the end after its pause.
-            chmod u+r -- "$_log" 2>/dev/null; wait $_copy
+            chmod u+r -- "$_log" 2>/dev/null; wait $_copy; _lost=$?
+            # TERM interrupts the wait, and the stop then decides.
+            if [ $_lost != 0 ] && [ $_lost != 143 ]; then
+              echo "stoker: output: '$_file' is incomplete: its disk or quota may be full; \\`stoker logs\\` has it all" >&2
+              [ $code != 0 ] || code=74
+            fi
             exit $code
             """;
 
@@ -81,7 +91,13 @@ public final class OutputFile {
                             log.resolveSibling("tmp/.streams"), output, files.getLast(), first));
         }
         return Optional.of(
-                ShellFragment.supervising("output", TEXT, log, output, first ? "first" : ""));
+                ShellFragment.supervising(
+                        "output",
+                        TEXT,
+                        log,
+                        output,
+                        first ? "first" : "",
+                        log.resolveSibling(OutputCopy.COPIED)));
     }
 
     /// {@return the file for a worker's output, if any, and then that for its errors, if it is

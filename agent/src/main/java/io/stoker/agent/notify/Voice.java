@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,17 @@ import java.util.stream.Stream;
 /// a time.
 final class Voice {
 
-    /// Most bytes read at once: a worker that says more is heard over several turns.
+    /// Most bytes read at once.
     static final int MOST_BYTES = 1 << 16;
+
+    /// Of more unread bytes than these, only the newest have their metrics read.
+    private static final int MAX_METRIC_BYTES = 4 * MOST_BYTES;
+
+    /// Pieces of one turn, so that a flood does not delay other workers.
+    private static final int MAX_PIECES = 1_024;
+
+    private static final byte[] SCALAR = "scalar ".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] PROGRESS = "progress ".getBytes(StandardCharsets.UTF_8);
 
     /// Most reports of checkpoints from one turn: two from each GPU of the largest node.
     private static final int MOST_REPORTS = 2 * GpuRequest.MAX_PER_NODE;
@@ -90,7 +100,13 @@ final class Voice {
             readTo = 0;
         }
         if (size > readTo) {
-            more = readLines(now, checkpoints);
+            ByteBuffer buffer = ByteBuffer.allocate(MOST_BYTES);
+            List<CheckpointReport> told = new ArrayList<>();
+            more = true;
+            for (int piece = 0; more && size > readTo && piece < MAX_PIECES; piece++) {
+                more = readLines(buffer.clear(), size - readTo > MAX_METRIC_BYTES, now, told);
+            }
+            checkpoints.addAll(thinned(told));
         }
         readProgress(now, checkpoints);
         if (!reports) {
@@ -111,8 +127,10 @@ final class Voice {
     }
 
     /// {@return whether there may be more}
-    private boolean readLines(long now, List<CheckpointReport> checkpoints) {
-        ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
+    ///
+    /// @param behind whether metrics are left out, and all steps but the last
+    private boolean readLines(
+            ByteBuffer bytes, boolean behind, long now, List<CheckpointReport> checkpoints) {
         long toldAt;
         try (FileChannel file = FileChannel.open(places.notifications(), StandardOpenOption.READ)) {
             while (bytes.hasRemaining() && file.read(bytes, readTo + bytes.position()) > 0) {
@@ -134,18 +152,28 @@ final class Voice {
             }
             return !bytes.hasRemaining();
         }
-        checkpoints.addAll(thinned(takeLines(bytes.array(), end, toldAt, now)));
+        checkpoints.addAll(thinned(takeLines(bytes.array(), end, behind, toldAt, now)));
         readTo += end;
         return !bytes.hasRemaining();
     }
 
     /// @param writtenAt when the file was last written
-    private List<CheckpointReport> takeLines(byte[] bytes, int end, long writtenAt, long now) {
+    private List<CheckpointReport> takeLines(
+            byte[] bytes, int end, boolean behind, long writtenAt, long now) {
         List<CheckpointReport> told = new ArrayList<>();
         SeenLines seen = null;
         int from = 0;
+        int stepFrom = 0;
+        int stepTo = 0;
         for (int to = 0; to < end; to++) {
             if (bytes[to] != '\n') {
+                continue;
+            }
+            boolean step = behind && begins(bytes, from, to, PROGRESS);
+            if (step || behind && begins(bytes, from, to, SCALAR)) {
+                stepFrom = step ? from : stepFrom;
+                stepTo = step ? to : stepTo;
+                from = to + 1;
                 continue;
             }
             String text = new String(bytes, from, to - from, StandardCharsets.UTF_8);
@@ -162,7 +190,15 @@ final class Voice {
             }
             from = to + 1;
         }
+        if (stepTo > 0) {
+            take(new String(bytes, stepFrom, stepTo - stepFrom, StandardCharsets.UTF_8), now, told);
+        }
         return told;
+    }
+
+    private static boolean begins(byte[] bytes, int from, int to, byte[] verb) {
+        return to - from >= verb.length
+                && Arrays.equals(bytes, from, from + verb.length, verb, 0, verb.length);
     }
 
     /// Each report becomes an entry of the cluster's journal. Of a flood, the newest for each part

@@ -35,9 +35,6 @@ public final class Voices implements AutoCloseable {
     /// How long the end of a worker waits for its last words.
     private static final long LAST_WORDS_SECONDS = 5;
 
-    /// Turns that a worker's last words may take; what it wrote beyond them is not read.
-    private static final int MOST_LAST_TURNS = 64;
-
     /// Hears what becomes of checkpoints. Called from any thread; must not block.
     public interface Hearer {
 
@@ -125,7 +122,7 @@ public final class Voices implements AutoCloseable {
                     speaker.listening().lockInterruptibly();
                     try {
                         boolean more = true;
-                        for (int i = 0; more && i < MOST_LAST_TURNS; i++) {
+                        while (more && !Thread.currentThread().isInterrupted()) {
                             more = listen(key, speaker.voice(), hearer);
                         }
                         speaker.voice().end();

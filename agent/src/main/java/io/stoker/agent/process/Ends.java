@@ -7,6 +7,7 @@ import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.MemoryKillNote;
+import io.stoker.agent.workdir.OutputCopy;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.ResultSync;
@@ -56,6 +57,7 @@ final class Ends {
                                     && cell.filledMemory();
             WorkerExit exit =
                     read(directory, spec, cell, code, memoryKill, slow).withMemoryKill(memoryKill);
+            new OutputCopy(directory).finish();
             if (memoryKill) {
                 MemoryKillNote.write(
                         directory, memoryKill("a process of this job", limitMib(directory, spec)));
@@ -116,8 +118,8 @@ final class Ends {
         // A worker that obeys a stop has survived the kill.
         boolean fatalKill =
                 memoryKill && (directory.stopped().isEmpty() || code.orElse(KILLED) == KILLED);
-        // Slurm gives a script the state OUT_OF_MEMORY whatever its code.
-        if (fatalKill && (code.isEmpty() || batch && code.get() == 0)) {
+        if (fatalKill
+                && (code.isEmpty() || code.get() == 0 && !MemoryKillNote.isIgnored(directory))) {
             code = Optional.of(KILLED);
         }
         return code.map(one ->

@@ -18,6 +18,7 @@ import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.EndedFolders;
 import io.stoker.agent.workdir.MemoryKillNote;
+import io.stoker.agent.workdir.OutputCopy;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.ResultSync;
 import io.stoker.agent.workdir.StartMarker;
@@ -215,21 +216,26 @@ final class ProgramSteps {
                     OutputFile.files(launch.order, node).stream()
                             .map(launch.work::resolve)
                             .toList();
-            List<Path> results = new ArrayList<>(files);
-            results.add(launch.checkpoints);
+            List<Path> chosen = new ArrayList<>(files);
+            List<Path> results = new ArrayList<>();
+            (launch.sharedCheckpoints().isEmpty() ? results : chosen).add(launch.checkpoints);
             results.add(directories.outputs(launch.order.jobId(), launch.job()));
             new ResultSync(launch.directory)
                     .note(
+                            chosen,
                             results,
                             EndedFolders.keepNotes(
                                     directories, launch.order.jobId(), launch.job()));
+            if (launch.job().failures().ignoresMemoryKills()) {
+                MemoryKillNote.ignore(launch.directory);
+            }
             if (files.isEmpty() || launch.image.isPresent()) {
                 return;
             }
             for (Path file : files) {
                 launch.probe(file);
             }
-            MemoryKillNote.copyTo(launch.directory, files.getLast());
+            new OutputCopy(launch.directory).goesTo(files.getLast());
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -46,22 +47,26 @@ public record ResultSync(WorkerDirectory directory) {
     private static final int EXIT_CODE = 74;
 
     private static final String RESULT = "result ";
+    private static final String CHOSEN = "chosen ";
     private static final String NOTE = "note ";
     private static final FileTime ALWAYS = FileTime.fromMillis(0);
 
     /// Notes the files and folders outside its directory, for this agent or a later one.
     ///
+    /// @param chosen results at paths that the job named, where an error is not the node's fault
     /// @param notes files of the agent that matter only if there are results
-    public void note(List<Path> results, List<Path> notes) throws IOException {
+    public void note(List<Path> chosen, List<Path> results, List<Path> notes) throws IOException {
         Files.writeString(
                 noted(),
-                Stream.concat(
+                Stream.of(
+                                chosen.stream().map(path -> CHOSEN + path.toAbsolutePath()),
                                 results.stream().map(path -> RESULT + path.toAbsolutePath()),
                                 notes.stream().map(path -> NOTE + path.toAbsolutePath()))
+                        .flatMap(names -> names)
                         .collect(Collectors.joining("\0")));
     }
 
-    /// {@return success, or a failure of the node that names the file}
+    /// {@return success, or a failure that names the file}
     ///
     /// @param slow hears the path that is being synced, if that takes long
     public WorkerExit await(Consumer<Path> slow) {
@@ -92,8 +97,10 @@ public record ResultSync(WorkerDirectory directory) {
         if (Files.exists(failedBefore)) {
             return failure("an earlier sync failed");
         }
+        var isChosen = new AtomicBoolean();
         try {
-            List<Path> roots = noted(RESULT);
+            List<Path> chosen = noted(CHOSEN);
+            List<Path> roots = Stream.concat(chosen.stream(), noted(RESULT).stream()).toList();
             // The files of an upload are older than the note, and are no results.
             FileTime startedAt = FileTime.fromMillis(noted().toFile().lastModified());
             boolean any =
@@ -103,18 +110,24 @@ public record ResultSync(WorkerDirectory directory) {
                                 boolean found = syncTree(directory.work(), startedAt);
                                 for (Path root : roots) {
                                     current.accept(root);
+                                    isChosen.set(
+                                            chosen.contains(root) || Files.isSymbolicLink(root));
                                     found |= syncTree(root, ALWAYS);
                                 }
                                 return found;
                             });
             current.accept(directory.log());
+            isChosen.set(false);
             if (any || directory.log().toFile().length() > 0) {
                 syncOwnFiles();
             }
             return WorkerExit.SUCCESS;
         } catch (IOException failed) {
             boolean _ = failedBefore.toFile().mkdir();
-            return failure(String.valueOf(failed.getMessage()));
+            WorkerExit exit = failure(String.valueOf(failed.getMessage()));
+            return isChosen.get()
+                    ? new WorkerExit(EXIT_CODE, Cause.USER_ERROR, exit.message())
+                    : exit;
         }
     }
 

@@ -63,6 +63,21 @@ class VoiceTest {
     }
 
     @Test
+    void aFloodOfMetricsHidesNeitherACheckpointNorTheLastStep() throws IOException {
+        Path saved = Files.writeString(checkpoints.resolve("a.pt"), "12345");
+        String metrics = "scalar norm 0.5 --step 1\n".repeat(200_000);
+        say("progress --step 1\n" + metrics + "checkpoint --step 1 --path " + saved + "\n");
+        say("progress --step 2\n" + metrics + "scalar norm 0.25 --step 2\n");
+
+        Voice.Turn turn = voice.listen(NOW);
+
+        assertThat(turn.checkpoints()).extracting(CheckpointReport::step).containsExactly(1L);
+        ProgressBoard.Newest newest = board.take().getFirst();
+        assertThat(newest.step()).isEqualTo(2);
+        assertThat(newest.scalars()).containsExactly(new Said.Scalar("norm", 0.25, 2));
+    }
+
+    @Test
     void believesACheckpointThatIsThere() throws IOException {
         Files.writeString(checkpoints.resolve("a.pt"), "12345");
 

@@ -120,7 +120,7 @@ public record JobSpecification(
     public record RetryRule(
             List<String> causes,
             List<Integer> exitCodes,
-            @Values({"retry", "avoid_node", "hold", "fail"}) String action) {}
+            @Values({"retry", "avoid_node", "hold", "fail", "ignore"}) String action) {}
 
     public record Stop(
             @Nullable String checkpointSignal, double graceSeconds, double leadSeconds) {}

@@ -165,7 +165,8 @@ final class FailureDecisions {
                 events.add(new Event.JobRequeued(job.id(), exit.cause(), 0, 0, avoided));
                 events.add(new Event.JobHeld(job.id(), AutomaticHold.FAILURE_RULE + word(exit)));
             }
-            case RETRY, AVOID_NODE -> again(state, at, job, exit, message, nodeId, avoided, events);
+            case RETRY, AVOID_NODE, IGNORE ->
+                    again(state, at, job, exit, message, nodeId, avoided, events);
         }
     }
 

@@ -153,6 +153,9 @@ public final class RequiredFeature {
             if (!job.privateVariables().isEmpty()) {
                 return ClusterFeature.PRIVATE_VARIABLES;
             }
+            if (job.failures().ignoresMemoryKills()) {
+                return ClusterFeature.IGNORED_MEMORY_KILLS;
+            }
         }
         return ClusterFeature.BASE;
     }

@@ -124,6 +124,7 @@ public enum ClusterFeature {
     INTERRUPTED_EXITS(18),
     AGEING_WHILE_READY(18),
     EXCLUSIVE_GUESTS(18),
+    IGNORED_MEMORY_KILLS(18, "retry rules with the action ignore"),
     JOB_ACCOUNTS(18);
 
     private final int level;

@@ -67,7 +67,7 @@ final class FailureFields {
         List<Integer> codes = RetryFields.codes(fields, "exitCodes", List.of());
         Optional<Action> action = fields.choice("action", ACTIONS);
         if (!fields.has("action")) {
-            fields.missing("action", "expected retry, avoidnode, hold or fail");
+            fields.missing("action", "expected retry, avoidnode, hold, fail or ignore");
         }
         if (!fields.has("cause") && !fields.has("exitCodes")) {
             fields.missing(
@@ -76,8 +76,8 @@ final class FailureFields {
         fields.finish();
         return action.map(one ->
                 fields.made(
-                        "exitCodes",
-                        new Rule(List.of(), List.of(), one),
+                        one == Action.IGNORE ? "action" : "exitCodes",
+                        new Rule(List.of(), List.of(), Action.RETRY),
                         () -> new Rule(causes, codes, one)));
     }
 
