@@ -7,6 +7,7 @@ import io.stoker.control.route.Ticket;
 import io.stoker.gateway.engine.EngineClient;
 import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.usage.AnswerMeter;
+import io.stoker.gateway.usage.InferencePath;
 import io.stoker.model.route.RouteRules;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
@@ -16,6 +17,7 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One try of a call at one replica. The answer's headers are held until its body begins, and a
@@ -30,6 +32,10 @@ final class Forward {
 
     /// Time for the last bytes of a replica that has ended.
     private static final long LAST_BYTES_MILLIS = 500;
+
+    /// RFC 9110, section 9.2.2.
+    private static final Set<String> IDEMPOTENT =
+            Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
 
     private final Upstream service;
     private final Ticket<Call> ticket;
@@ -340,7 +346,19 @@ final class Forward {
                                 .formatted(service.name(), what, ticket.tries())));
     }
 
+    /// {@return whether no replica has read the request, or running it twice does no harm}
+    private boolean mayRepeat() {
+        String method = call.request().method().name();
+        return request == null
+                || IDEMPOTENT.contains(method)
+                || service.rules().repeatsAll()
+                || InferencePath.of(method, call.replicaUri()) != InferencePath.NONE;
+    }
+
     private boolean retried(Result result) {
+        if (!mayRepeat()) {
+            return false;
+        }
         // Set first: the next try may start, and end the call, from within `retry`.
         over = true;
         over = service.retry(ticket, result);

@@ -55,7 +55,7 @@ public final class Gateway implements AutoCloseable {
                                 http.tls().isPresent() ? "https" : "http",
                                 host.contains(":") ? "[" + host + "]" : host,
                                 listener.port());
-        Sync sync = new Sync(controllers, made.join(), url, config.builtIn());
+        Sync sync = new Sync(controllers, made.join(), url, config);
         sync.start();
         return new Gateway(listener, sync, url, config.builtIn());
     }

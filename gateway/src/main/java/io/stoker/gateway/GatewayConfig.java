@@ -3,6 +3,8 @@ package io.stoker.gateway;
 import io.stoker.gateway.http.TrustedProxies;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.listener.HttpLimits;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /// How a gateway runs.
 ///
@@ -10,16 +12,24 @@ import io.stoker.server.listener.HttpLimits;
 /// @param advertisedHost the host in its URL
 /// @param builtIn whether it runs inside a controller, which then serves its metrics
 /// @param memoryBytes for open requests and their bodies
+/// @param usageFolder where token counts outlast a kill
 public record GatewayConfig(
         HttpConfig http,
         String advertisedHost,
         boolean builtIn,
         HttpLimits limits,
         long memoryBytes,
-        TrustedProxies proxies) {
+        TrustedProxies proxies,
+        Optional<Path> usageFolder) {
 
     public GatewayConfig withProxies(TrustedProxies value) {
-        return new GatewayConfig(http, advertisedHost, builtIn, limits, memoryBytes, value);
+        return new GatewayConfig(
+                http, advertisedHost, builtIn, limits, memoryBytes, value, usageFolder);
+    }
+
+    public GatewayConfig withUsageFolder(Path value) {
+        return new GatewayConfig(
+                http, advertisedHost, builtIn, limits, memoryBytes, proxies, Optional.of(value));
     }
 
     /// {@return the default limits, with a quarter of the heap for requests}
@@ -30,6 +40,7 @@ public record GatewayConfig(
                 builtIn,
                 HttpLimits.DEFAULT,
                 Runtime.getRuntime().maxMemory() / 4,
-                TrustedProxies.NONE);
+                TrustedProxies.NONE,
+                Optional.empty());
     }
 }

@@ -44,12 +44,13 @@ final class Sync implements AutoCloseable {
     private volatile Throwable lastFailure = new IOException("no answer yet");
     private volatile boolean closed;
 
-    Sync(ControlPlane controllers, Dispatcher dispatcher, String url, boolean builtIn) {
+    Sync(ControlPlane controllers, Dispatcher dispatcher, String url, GatewayConfig config) {
         this.controllers = controllers;
         this.dispatcher = dispatcher;
-        this.usage = new UsageSender(dispatcher.ledger(), batch -> controllers.count(name, batch));
+        this.usage = new UsageSender(dispatcher.ledger(), name, controllers::count);
+        config.usageFolder().ifPresent(usage::keepIn);
         this.url = url;
-        this.builtIn = builtIn;
+        this.builtIn = config.builtIn();
     }
 
     void start() {

@@ -1,6 +1,7 @@
 package io.stoker.gateway;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.DuplexChannel;
 import io.stoker.server.listener.Connection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -26,7 +27,7 @@ final class Tunnel {
     }
 
     /// @param answered sees the replica's bytes
-    /// @param ended called at least once when either side has closed
+    /// @param ended called when the replica has closed
     void start(Consumer<Buffer> answered, Runnable ended) {
         // Vert.x reports an end at once, and hands over the chunks that it holds in a later task.
         caller.exceptionHandler(_ -> {})
@@ -34,7 +35,9 @@ final class Tunnel {
                     callerEnded = true;
                     caller.resume();
                     replica.resume();
-                    callerChannel().executor().execute(() -> flush(replica, ended));
+                    callerChannel()
+                            .executor()
+                            .execute(() -> flush(replica, this::endReplicasInput));
                 });
         replica.exceptionHandler(_ -> {})
                 .endHandler(_ -> {
@@ -64,6 +67,11 @@ final class Tunnel {
             to.drainHandler(_ -> from.resume());
         }
         return written;
+    }
+
+    /// Closing would reset a replica that still sends, and it would lose what it has not read.
+    private void endReplicasInput() {
+        ((DuplexChannel) ((ConnectionBase) replica).channel()).shutdownOutput();
     }
 
     /// {@return when bytes last passed in either direction}

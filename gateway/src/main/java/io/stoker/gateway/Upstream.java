@@ -99,8 +99,9 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                                 more.origins(),
                                 more.sessionHeader(),
                                 more.discoverModels(),
-                                more.streamUsage())
-                        : new RouteOptions(0, List.of(), List.of(), "", false, false));
+                                more.streamUsage(),
+                                more.repeatsAll())
+                        : new RouteOptions(0, List.of(), List.of(), "", false, false, false));
     }
 
     String name() {

@@ -44,7 +44,8 @@ final class CallerRolesTest {
                     rules.owner = "ada";
                     rules.models = List.of("a", "b");
                     rules.options =
-                            new RoutingOptions(0, List.of(paths), List.of(), "", false, true);
+                            new RoutingOptions(
+                                    0, List.of(paths), List.of(), "", false, true, false);
                 },
                 replica);
     }

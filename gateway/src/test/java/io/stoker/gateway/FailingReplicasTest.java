@@ -4,6 +4,7 @@ import static io.stoker.gateway.ScriptedReplica.STREAM_END;
 import static io.stoker.gateway.ScriptedReplica.STREAM_HEAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.api.service.RoutingOptions;
 import io.stoker.gateway.ScriptedReplica.Seen;
 import java.io.IOException;
 import java.net.Socket;
@@ -152,6 +153,18 @@ final class FailingReplicasTest {
             assertThat(caller.getInputStream().readNBytes(12)).asString().endsWith("200");
             assertThat(rig.serve("chat", replica).ejected()).isEmpty();
         }
+    }
+
+    @Test
+    void onlyWhatIsSafeIsRepeatedUnlessTheServiceNamesRetries() throws Exception {
+        ScriptedReplica replica = rig.answering(500, "stored");
+        var usual = new RoutingOptions(0, List.of(), List.of(), "", false, true, false);
+        rig.serve("store", rules -> rules.options = usual, replica);
+
+        assertThat(rig.call("/s/store/documents", "x").body()).isEqualTo("stored");
+        assertThat(replica.seen).hasSize(1);
+        rig.call("/s/store/v1/embeddings", "{}");
+        assertThat(replica.seen).hasSize(4);
     }
 
     @Test

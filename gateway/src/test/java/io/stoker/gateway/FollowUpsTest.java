@@ -34,7 +34,8 @@ class FollowUpsTest {
                 "agent",
                 rules ->
                         rules.options =
-                                new RoutingOptions(0, List.of(), List.of(), "X-Chat", false, true),
+                                new RoutingOptions(
+                                        0, List.of(), List.of(), "X-Chat", false, true, false),
                 made.replica(storing("resp_one")),
                 made.replica(storing("resp_two")));
         return made;

@@ -58,7 +58,7 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
         String owner;
         List<Long> running;
         boolean loadsAdapters;
-        RoutingOptions options = new RoutingOptions(0, List.of(), List.of(), "", false, true);
+        RoutingOptions options = new RoutingOptions(0, List.of(), List.of(), "", false, true, true);
         UnaryOperator<RoutingTable.Target> target = one -> one;
     }
 
@@ -96,7 +96,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                                 false,
                                 limits,
                                 MEMORY_BYTES,
-                                TrustedProxies.parse("::1, 127.0.1.0/24")),
+                                TrustedProxies.parse("::1, 127.0.1.0/24"),
+                                Optional.empty()),
                         this,
                         new PrometheusRegistry());
         assertThat(gateway.awaitConnected(Duration.ofSeconds(30))).isEmpty();

@@ -196,7 +196,8 @@ final class KeysTest {
                 "chat",
                 rules ->
                         rules.options =
-                                new RoutingOptions(0, List.of(), List.of(), "", false, false),
+                                new RoutingOptions(
+                                        0, List.of(), List.of(), "", false, false, false),
                 replica);
         call("/s/chat" + CHAT, "{\"stream\":true}");
         assertThat(replica.seen.take().body()).doesNotContain("stream_options");

@@ -56,7 +56,8 @@ class ModelRoutingTest {
                 rules -> {
                     rules.balance = "LEAST_LOAD";
                     rules.models = models;
-                    rules.options = new RoutingOptions(0, List.of(), List.of(), "", true, true);
+                    rules.options =
+                            new RoutingOptions(0, List.of(), List.of(), "", true, true, false);
                 },
                 ready);
     }
@@ -139,7 +140,8 @@ class ModelRoutingTest {
                 "chat",
                 rules -> {
                     rules.models = models;
-                    rules.options = new RoutingOptions(0, List.of(), List.of(), "", true, true);
+                    rules.options =
+                            new RoutingOptions(0, List.of(), List.of(), "", true, true, false);
                     rules.target =
                             one ->
                                     new RoutingTable.Target(
@@ -245,7 +247,8 @@ class ModelRoutingTest {
                 rules -> {
                     rules.models = List.of("sql");
                     rules.loadsAdapters = true;
-                    rules.options = new RoutingOptions(0, List.of(), List.of(), "", true, true);
+                    rules.options =
+                            new RoutingOptions(0, List.of(), List.of(), "", true, true, false);
                 },
                 rig.replica(engine("big")));
         awaitList("big", "chat");

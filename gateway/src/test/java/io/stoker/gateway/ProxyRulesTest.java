@@ -101,7 +101,8 @@ class ProxyRulesTest {
                                     List.of(),
                                     "",
                                     false,
-                                    true);
+                                    true,
+                                    false);
                     rules.target =
                             one ->
                                     new RoutingTable.Target(
@@ -138,7 +139,8 @@ class ProxyRulesTest {
                 "open",
                 rules ->
                         rules.options =
-                                new RoutingOptions(0, List.of(), List.of(PAGE), "", false, true),
+                                new RoutingOptions(
+                                        0, List.of(), List.of(PAGE), "", false, true, false),
                 rig.answering(200, ""));
         rig.serve("closed", rig.answering(200, ""));
 

@@ -140,7 +140,8 @@ final class ServiceSpecCodec {
                 .addAllOrigins(options.origins())
                 .setSessionHeader(options.sessionHeader())
                 .setDiscoverModels(options.discoverModels())
-                .setNoStreamUsage(!options.streamUsage());
+                .setNoStreamUsage(!options.streamUsage())
+                .setRepeatsAll(options.repeatsAll());
     }
 
     private static RouteOptions decode(ServiceSpecRecord.RouteOptions record) {
@@ -150,7 +151,8 @@ final class ServiceSpecCodec {
                 record.getOriginsList(),
                 record.getSessionHeader(),
                 record.getDiscoverModels(),
-                !record.getNoStreamUsage());
+                !record.getNoStreamUsage(),
+                record.getRepeatsAll());
     }
 
     private static ServiceSpecRecord.Probe.Builder encode(ReplicaTemplate.Probe probe) {

@@ -10,4 +10,5 @@ public record RoutingOptions(
         List<String> origins,
         String sessionHeader,
         boolean discoverModels,
-        boolean streamUsage) {}
+        boolean streamUsage,
+        @Doc("whether `retries` applies to every method and path") boolean repeatsAll) {}

@@ -232,7 +232,8 @@ public final class GatewayProcess {
                         .withTls(tls)
                         .withPublicUrl(settings.publicUrl());
         return GatewayConfig.of(http, PortGuard.advertised(settings, address).host(), builtIn)
-                .withProxies(proxies(settings));
+                .withProxies(proxies(settings))
+                .withUsageFolder(settings.dataDirectory().resolve("gateway-usage"));
     }
 
     private static TrustedProxies proxies(Settings settings) {

@@ -43,6 +43,8 @@ public final class RequiredFeature {
                     c.why() == SaveReason.PRECAUTION
                             ? ClusterFeature.INTERRUPTED_EXITS
                             : ClusterFeature.BASE;
+            case ServiceCommand.PutService c when c.spec().route().options().repeatsAll() ->
+                    ClusterFeature.NAMED_ROUTE_RETRIES;
             case Command.PutSchedule _,
                     Command.SubmitJob _,
                     Command.SubmitWorkflow _,

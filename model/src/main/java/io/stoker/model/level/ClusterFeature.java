@@ -125,6 +125,7 @@ public enum ClusterFeature {
     AGEING_WHILE_READY(18),
     EXCLUSIVE_GUESTS(18),
     IGNORED_MEMORY_KILLS(18, "retry rules with the action ignore"),
+    NAMED_ROUTE_RETRIES(18, "services that name route.retries: 2"),
     JOB_ACCOUNTS(18);
 
     private final int level;

@@ -11,13 +11,16 @@ import java.util.regex.Pattern;
 /// @param sessionHeader requests with one value of it prefer one replica; empty for none
 /// @param discoverModels whether gateways read the engine's `/v1/models`
 /// @param streamUsage whether gateways add `stream_options.include_usage` to streamed requests
+/// @param repeatsAll whether the service named the default number of `retries`, see
+///   [RouteRules#repeatsAll]
 public record RouteOptions(
         int burst,
         List<String> paths,
         List<String> origins,
         String sessionHeader,
         boolean discoverModels,
-        boolean streamUsage) {
+        boolean streamUsage,
+        boolean repeatsAll) {
     private static final int MAX_ITEMS = 64;
     private static final Pattern PATH =
             Pattern.compile(
@@ -28,7 +31,7 @@ public record RouteOptions(
     private static final Pattern HEADER = Pattern.compile("[\\w-]{0,64}");
 
     public static final RouteOptions DEFAULT =
-            new RouteOptions(0, List.of(), List.of(), "X-Session-Id", true, true);
+            new RouteOptions(0, List.of(), List.of(), "X-Session-Id", true, true, false);
 
     public RouteOptions {
         paths = List.copyOf(paths);

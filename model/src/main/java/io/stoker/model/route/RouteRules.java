@@ -68,6 +68,12 @@ public record RouteRules(
         }
     }
 
+    /// {@return whether requests of any method and path may run twice} A service says so by naming
+    /// `retries`.
+    public boolean repeatsAll() {
+        return retries != DEFAULT.retries || options.repeatsAll();
+    }
+
     public RouteRules withModels(List<String> value) {
         return RouteRulesBuilder.builder(this).models(value).build();
     }

@@ -262,9 +262,10 @@ public final class ServiceFile {
                         .orElse(usual.maxBodyBytes() >> 20);
         var models = new ArrayList<>(fields.texts("models").orElse(List.of()));
         adapters.stream().distinct().filter(name -> !models.contains(name)).forEach(models::add);
+        int retries = count(fields, "retries", 10, usual.retries());
         return new RouteRules(
                 fields.choice("balance", balances).orElse(usual.balance()),
-                count(fields, "retries", 10, usual.retries()),
+                retries,
                 rate(fields, "rateLimit").orElse(0.0),
                 rate(fields, "tokenRateLimit").orElse(0.0),
                 count(fields, "maxConcurrency", 100_000, 0),
@@ -274,7 +275,7 @@ public final class ServiceFile {
                 millis(fields, "idleTimeout", usual.idleTimeoutMillis()),
                 maxBodyMib << 20,
                 models,
-                options(fields));
+                options(fields, retries));
     }
 
     private static List<String> adapters(Fields fields) {
@@ -287,7 +288,7 @@ public final class ServiceFile {
         return names;
     }
 
-    private static RouteOptions options(Fields fields) {
+    private static RouteOptions options(Fields fields, int retries) {
         RouteOptions usual = RouteOptions.DEFAULT;
         Optional<List<String>> paths = fields.texts("paths");
         if (paths.filter(List::isEmpty).isPresent()) {
@@ -302,7 +303,8 @@ public final class ServiceFile {
                         .map(name -> name.equals("none") ? "" : name)
                         .orElse(usual.sessionHeader()),
                 fields.truth("discoverModels").orElse(usual.discoverModels()),
-                fields.truth("streamUsage").orElse(usual.streamUsage()));
+                fields.truth("streamUsage").orElse(usual.streamUsage()),
+                fields.has("retries") && retries == RouteRules.DEFAULT.retries());
     }
 
     private static Optional<String> engineKey(Fields fields) {

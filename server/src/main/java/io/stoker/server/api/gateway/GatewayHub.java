@@ -200,7 +200,8 @@ public final class GatewayHub implements AutoCloseable {
                                 options.origins(),
                                 options.sessionHeader(),
                                 options.discoverModels(),
-                                options.streamUsage())),
+                                options.streamUsage(),
+                                rules.repeatsAll())),
                 views.endpoints(service).stream()
                         .map(one ->
                                 new RoutingTable.Target(

@@ -93,7 +93,8 @@ record ServiceShape(Views views, long now) {
                                 options.origins(),
                                 options.sessionHeader(),
                                 options.discoverModels(),
-                                options.streamUsage())),
+                                options.streamUsage(),
+                                route.repeatsAll())),
                 new InferenceService.Rollout(
                         rollout.surge(),
                         rollout.unavailable() < 0 ? null : rollout.unavailable(),
