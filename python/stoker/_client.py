@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from . import _archive, _git, _platform, _upload
+from . import _archive, _git, _paths, _platform, _upload
 from ._discovery import find_servers
 from ._errors import ApiError
 from ._job import Job
@@ -89,7 +89,7 @@ class Client:
 
     def upload(self, folder: str | os.PathLike[str], *, user: str | None = None) -> str:
         """Sends a folder without what Git ignores, and returns an id that many jobs can name as their `upload`."""
-        return self._upload(folder, user, lambda: None)
+        return self._upload(Path(folder).expanduser(), user, lambda: None)
 
     def _upload(self, folder: str | os.PathLike[str], user: str | None, before_long_read: Callable[[], None]) -> str:
         target = with_query("/api/v1/uploads", {"user": user or _login_name()})
@@ -113,7 +113,9 @@ class Client:
         if isinstance(file.get("spec"), Mapping):
             job = top["spec"] = dict(file["spec"])
             metadata = top["metadata"] = dict(file.get("metadata") or {})
-        upload, workdir = _path(job.get("upload")), _platform.with_slashes(_path(job.get("workdir")))
+        _paths.expand(job)
+        upload = _paths.local("upload", _path(job.get("upload")))
+        workdir = _platform.with_slashes(_path(job.get("workdir")))
         if workdir:
             job["workdir"] = workdir
         if upload and not re.fullmatch("sha256:[0-9a-f]{64}", upload):
@@ -121,7 +123,8 @@ class Client:
             if file.get("kind") != "Service":  # A new commit would restart its replicas.
                 _add(job, "env", _git.commit_variables(Path(upload)))
         elif workdir and not upload and not workdir.startswith("/"):
-            job["workdir"] = _platform.node_path(Path(os.path.abspath(workdir)))
+            workdir = _paths.local("workdir", workdir)
+            job["workdir"] = _paths.escaped(_platform.node_path(Path(os.path.abspath(workdir))))
             if os.path.normpath(workdir).split(os.sep)[0] in (".", ".."):
                 _add(metadata, "labels", {"stoker/relative-workdir": workdir})
         return top

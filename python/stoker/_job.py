@@ -181,6 +181,7 @@ class Job:
         As with `cp`, an existing folder `to` gets it under its own name. A file is replaced only once it is whole.
         An array copies each task that has run into `to`/INDEX. If some lack `path`, the others are copied first.
         """
+        to = os.path.expanduser(to)
         if self.status()["tasks"]:
             failures = []
             for row in self.tasks():

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import fcntl
 import os
 import sys
@@ -64,7 +63,7 @@ class MapInputs:
     def _lines(self) -> Iterator[tuple[int, bytes]]:
         with open(self._list, "rb") as file:
             for number, line in enumerate(file, 1):
-                yield number, line.removesuffix(b"\n").removesuffix(b"\r").removeprefix(codecs.BOM_UTF8)
+                yield number, line.removesuffix(b"\n")
 
     def _result(self, number: int) -> Path:
         return self._base / os.environ["STOKER_MAP_OUTPUT"].replace("{number}", str(number), 1)

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import errno
+import os
 import re
 import sys
 import tempfile
+import time
 import unicodedata
 from contextlib import suppress
 from pathlib import Path, PurePath
@@ -72,3 +74,12 @@ def _fold(name: str) -> str:
 def _ignores_case(folder: Path) -> bool:
     with tempfile.TemporaryDirectory(dir=folder, prefix=".stoker-") as probe:
         return (folder / Path(probe).name.upper()).exists()
+
+
+def time_zone() -> str:
+    """Returns this machine's zone by its name, or by its offset if that never changes; empty if neither is known."""
+    source = os.environ.get("TZ", "/etc/localtime").removeprefix(":")
+    name = os.path.realpath(source).partition("zoneinfo/")[2] if source.startswith("/") else source
+    if re.fullmatch(r"[A-Za-z]+(/[\w+-]+)+", name):
+        return name.removeprefix("posix/").removeprefix("right/")
+    return "" if time.daylight else time.strftime("%z")

@@ -25,6 +25,7 @@ from ._discovery import Server
 from ._errors import ApiError, StokerError, Unavailable
 from ._listener import require_listener
 from ._login import renew
+from ._platform import time_zone
 from ._proxy import Proxy, endpoint, proxy_for
 from ._rotation import follow_rotation
 
@@ -105,6 +106,8 @@ class Transport:
             headers["Idempotency-Key"] = key or os.urandom(16).hex()
         if body is not None:
             headers["Content-Type"] = "application/json"
+            if zone := time_zone():
+                headers["Stoker-Time-Zone"] = zone
         data = None if body is None else json.dumps(body, default=_as_json, allow_nan=False).encode()
         return self._call(method, path, headers, data, lambda _, response: _body(response), deadline)
 

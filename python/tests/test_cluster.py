@@ -242,6 +242,17 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(list(self.client.job(f"{array.id}_1").logs(follow=True)), ["1"])
         self.assertEqual(array.wait(60), "COMPLETED")
 
+    def test_paths_and_times_are_the_submitters(self) -> None:
+        folder = Path.home() / "a$b"
+        folder.mkdir()
+        with patch.dict(os.environ, RUN="a$b", TZ="Asia/Tokyo"):
+            self.assertEqual(self.output(run="pwd", workdir="~/$RUN", output="${HOME}/$RUN/log"), [str(folder)])
+            held = self.client.submit(run="true", begin="2090-01-01 18:00")
+        self.assertTrue((folder / "log").exists())
+        begin = self.client.request("GET", f"/api/v1/jobs/{held.id}")["spec"]["time"]["begin"]
+        self.assertEqual(begin, "2090-01-01T09:00:00Z")
+        self.assertRaisesRegex(ValueError, "workdir", self.client.submit, run="true", workdir="$NOT_SET/x")
+
     def test_a_certificate_counts_by_its_role(self) -> None:
         for keys, trusted in ((".local/share/stoker/keys/controller", True), ("n1/keys/node", False)):
             texts = [file.read_text() for file in (Path.home() / keys).glob("*.pem") if file.name != "ca.pem"]

@@ -29,6 +29,7 @@ export const getUnread = (path, signal, headers = {}) => send('GET', path, undef
 async function send(method, path, body, signal, headers, unread = false) {
   const yaml = typeof body === 'string';
   if (body !== undefined) headers['Content-Type'] = yaml ? 'application/yaml' : 'application/json';
+  if (body !== undefined) headers['Stoker-Time-Zone'] = Intl.DateTimeFormat().resolvedOptions().timeZone;
   if (method === 'POST') headers['Idempotency-Key'] = newKey();
   headers['X-Stoker-Csrf'] = localStorage.getItem('stoker-csrf') ?? '';
   let response;

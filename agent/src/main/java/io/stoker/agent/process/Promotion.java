@@ -17,6 +17,7 @@ import io.stoker.model.checkpoint.CheckpointInterval;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.model.feature.ImexChannel;
+import io.stoker.model.feature.VariablePrefix;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +90,12 @@ record Promotion(Launcher launch, Order.StartWorker spare, LiveWorker program) {
                 .removeIf(name ->
                         order.spec().environment().containsKey(name)
                                 && !name.equals(ImexChannel.VARIABLE));
+        VariablePrefix.users(order.spec())
+                .forEach((name, text) -> {
+                    if (variables.containsKey(VariablePrefix.of(text).orElseThrow().name())) {
+                        variables.put(name, VariablePrefix.replaced(name, text, variables));
+                    }
+                });
         // The spare has a short list of its own.
         LongVariables.moveToFiles(variables, old).forEach(name -> variables.put(name, ""));
 

@@ -75,6 +75,7 @@ public final class Launcher {
                 new UserSteps.Home(),
                 new ProgramSteps.Scripts(node.enclosure()),
                 new ProgramSteps.Setup(node),
+                new VariablePrefixes(),
                 new ContainerSteps.ScriptContainer(node.batchContainers()),
                 new UserSteps.PrivateTemporary(node.enclosure()),
                 new ProgramSteps.Executable(node.directories()),

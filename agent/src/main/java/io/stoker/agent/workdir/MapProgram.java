@@ -14,6 +14,8 @@ import java.util.List;
 /// already, and only after its command succeeded. So an output is there once or not at all,
 /// whatever dies when; the next attempt takes the lines that have none. A worker of an older
 /// attempt that still lives, cut off from the controller, finds a newer one at work and ends.
+///
+/// Another file records the list. A result whose line differs from that record ends the job.
 public final class MapProgram {
 
     static final String NAME = "stoker-map";
@@ -56,6 +58,36 @@ public final class MapProgram {
             directory=$(dirname "${before}x")
             mkdir -p "$directory" || wrong "output: expected a place for files, found '$directory'"
             state=$directory/.stoker-map-$STOKER_JOB_ID
+
+            # The record has the input of each result. A worker reads a copy of the list that agrees with it.
+            record=$directory/.stoker-map-list-$(basename "$before{number}$after")
+            list=${STOKER_TMPDIR:-${TMPDIR:-/tmp}}/map-list.$$
+            LC_ALL=C sed -e "s/$cr\\$//" -e "s/^$mark//" "$inputs" > "$list" || exit 1
+            [ -z "$(tail -c 1 "$list")" ] || echo >> "$list"
+            inputs=$list
+            exec 6<>"$record.lock" 7<>"$record.use" || exit 1
+            flock 6
+            # An attempt under a release before 0.6.0 has left no record.
+            [ -e "$record" ] || [ ! -s "$state" ] || cp "$list" "$record"
+            if [ ! -e "$record" ] || [ "$(md5sum < "$list")" != "$(md5sum < "$record")" ]; then
+              : >> "$record"
+              number=0 changed=
+              while IFS= read -r item; do
+                number=$((number + 1))
+                if IFS= read -r old <&5; then
+                  [ "$item" != "$old" ] || continue
+                  changed=yes
+                fi
+                [ ! -e "$before$number$after" ] ||
+                  wrong "output: '$before$number$after' was not made for line $number of this list; give another output, or delete the old results"
+              done < "$list" 5< "$record"
+              [ -z "$changed" ] || flock -n 7 ||
+                wrong "output: another list is being processed into '$directory'; give another output, and do not change a list while its job runs"
+              { cat "$list" && tail -n "+$((number + 1))" "$record"; } > "$record.new" &&
+                { sync "$record.new" 2>/dev/null; mv "$record.new" "$record"; } || exit 1
+            fi
+            flock -s 7
+            exec 6>&-
             last=$(sed -n '$=' "$inputs")
             last=${last:-0}
             count=$(grep -c '[^[:space:]]' "$inputs")
@@ -113,7 +145,6 @@ public final class MapProgram {
                 IFS= read -r item <&9
                 at=$((at + 1))
               done
-              item=${item%"$cr"} item=${item#"$mark"}
               case $item in *[![:space:]]*) ;; *) continue ;; esac
               part=$directory/.$number.$STOKER_NODE.$$.$STOKER_JOB_ID.part
               final=$before$number$after
@@ -124,7 +155,7 @@ public final class MapProgram {
                 long=yes item=
               fi
               STOKER_ITEM=$item STOKER_ITEM_FILE=$in_file STOKER_ITEM_NUMBER=$number STOKER_OUTPUT=$part \\
-                env ${long:+-u STOKER_ITEM} -- "$@" 8>&- 9<&-
+                env ${long:+-u STOKER_ITEM} -- "$@" 7>&- 8>&- 9<&-
               result=$?
               if [ -e "$current" ]; then
                 read -r number item < "$current"

@@ -24,6 +24,8 @@ class MapProgramTest {
     /// Fifths of a second for which workers wait for the first one.
     private String patience = "100";
 
+    private String job = "7";
+
     @BeforeEach
     void writesAList() throws IOException {
         Notifier.install(directory);
@@ -51,7 +53,8 @@ class MapProgramTest {
                                         directory.resolve("log").toFile()));
         builder.environment().put("STOKER_EPOCH", Integer.toString(epoch));
         builder.environment().put("STOKER_RANK", Integer.toString(rank));
-        builder.environment().put("STOKER_JOB_ID", "7");
+        builder.environment().put("STOKER_JOB_ID", job);
+        builder.environment().put("STOKER_TMPDIR", directory.toString());
         builder.environment().put("STOKER_NODE", "n1");
         builder.environment().put("STOKER_MAP_PATIENCE", rank == 0 ? "0" : patience);
         builder.environment().put("STOKER_NOTIFY", directory.resolve("said" + rank).toString());
@@ -188,5 +191,50 @@ class MapProgramTest {
         assertThat(attempt(2, "wc -c < $STOKER_ITEM_FILE > $STOKER_OUTPUT")).containsOnly(0);
         assertThat(outputs()).containsExactly("1.txt");
         assertThat(directory.resolve("out/1.txt")).hasContent("200001");
+    }
+
+    private static final String COPY =
+            "echo $STOKER_ITEM >> ran; echo $STOKER_ITEM > \"$STOKER_OUTPUT\"";
+
+    private int newJob(String list, String script) throws Exception {
+        job += "1";
+        Files.writeString(directory.resolve("list"), list);
+        return worker(1, 0, script).waitFor();
+    }
+
+    @Test
+    void aResultCountsOnlyForItsOwnInput() throws Exception {
+        assertThat(newJob("cat\ndog", COPY)).isZero();
+        assertThat(newJob("cat\r\n", COPY)).isZero();
+
+        assertThat(newJob("cat\nbird\ndog\n", COPY)).isEqualTo(93);
+        assertThat(directory.resolve("log"))
+                .content()
+                .contains("'out/2.txt' was not made for line 2");
+        assertThat(newJob("cat\ndog\nbird\n", COPY)).isZero();
+        Files.delete(directory.resolve("out/1.txt"));
+        assertThat(newJob("fish\ndog\nbird\n", COPY)).isZero();
+
+        assertThat(Files.readAllLines(directory.resolve("ran")))
+                .containsExactly("cat", "dog", "bird", "fish");
+    }
+
+    @Test
+    void aFileOfUnknownOriginIsNoResult() throws Exception {
+        Files.writeString(Files.createDirectory(directory.resolve("out")).resolve("1.txt"), "old");
+
+        assertThat(newJob("cat\n", COPY)).isEqualTo(93);
+        assertThat(newJob("cat\n", COPY)).isEqualTo(93);
+    }
+
+    @Test
+    void aListThatChangesReachesNoRunningJob() throws Exception {
+        String other =
+                "[ -e code ] || { echo bird > list; STOKER_JOB_ID=9 ./stoker-map --inputs list --output 'out/{number}.txt' -- true; echo $? > code; }; ";
+
+        assertThat(newJob("cat\ndog\n", other + COPY)).isZero();
+
+        assertThat(directory.resolve("code")).hasContent("93");
+        assertThat(directory.resolve("out/2.txt")).hasContent("dog");
     }
 }

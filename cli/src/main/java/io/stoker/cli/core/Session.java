@@ -81,7 +81,10 @@ public record Session(
 
     /// {@return the file a user named, from the working directory}
     public Path path(String name) {
-        return workingDirectory.resolve(name);
+        // A shell leaves the tilde of `--output=~/x` alone.
+        return name.startsWith("~/")
+                ? home().resolve("." + name.substring(1)).normalize()
+                : workingDirectory.resolve(name);
     }
 
     public Platform platform() {

@@ -6,6 +6,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.client.RecordJson;
 import io.stoker.model.setting.SettingRow;
 import io.stoker.model.setting.SettingUnit;
+import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.SettingText;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,9 @@ public final class SettingOptions {
     }
 
     public void parse(SettingRow row, String text) {
+        if (BareNumbers.problem(row, text).orElse(null) instanceof String problem) {
+            throw CliFailure.usage(row.option() + ": " + problem);
+        }
         Optional<String> value = SettingText.parse(row, text);
         if (value.isEmpty()) {
             String expected = SettingText.expected(row);

@@ -5,6 +5,7 @@ import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.HttpProxy;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
@@ -27,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /// The HTTP API of a cluster. Any controller will do: where several are named and one does not
@@ -276,6 +279,10 @@ public final class ServerClient {
         headers.put("Accept", "application/json");
         if (!body.isEmpty()) {
             headers.put("Content-Type", contentType);
+        }
+        // Finding the zone reads a database, so only a body that may have a time pays for it.
+        if (Stream.of("begin", "deadline", "schedule", "start", "cron").anyMatch(body::contains)) {
+            headers.put(SubmitterClock.HEADER, TimeZone.getDefault().getID());
         }
         if (method.equals("POST")) {
             headers.put("Idempotency-Key", key);

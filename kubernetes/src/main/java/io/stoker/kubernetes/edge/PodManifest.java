@@ -15,6 +15,7 @@ import io.stoker.model.ReplicaTemplate.Probe;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.GpuSpec;
+import io.stoker.model.feature.VariablePrefix;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.worker.Order;
 import io.stoker.model.worker.OrderGangBuilder;
@@ -166,7 +167,17 @@ final class PodManifest {
             variables.put("STOKER_SERVICE", labels.getOrDefault(ReplicaTemplate.SERVICE, ""));
             variables.put("STOKER_REVISION", labels.getOrDefault(ReplicaTemplate.REVISION, ""));
         }
+        VariablePrefix.users(call.order().spec())
+                .forEach((name, text) ->
+                        variables.replace(
+                                name,
+                                text,
+                                VariablePrefix.replaced("env." + name, text, variables)));
         return variables;
+    }
+
+    private static String withAddress(String value) {
+        return literal(value).replace(ADDRESS, "$(" + ADDRESS_VARIABLE + ")");
     }
 
     private static ObjectNode probe(ObjectNode to, Probe probe, JobSpec job) {
@@ -210,13 +221,18 @@ final class PodManifest {
         Optional<Probe> readiness =
                 Probe.parse(job.labels().getOrDefault(ReplicaTemplate.READINESS, ""))
                         .filter(_ -> job.kind() == JobKind.SERVICE);
-        for (String word : WorkerEnvironment.argv(job.workload())) {
-            boolean shell = job.workload() instanceof Workload.Script;
+        SortedMap<String, String> variables = variables(call, readiness.isPresent());
+        String text = job.workload() instanceof Workload.Script script ? script.text() : "";
+        for (String written : WorkerEnvironment.argv(job.workload())) {
+            String word =
+                    written.equals(text)
+                            ? text
+                            : VariablePrefix.replaced("run", written, variables);
             container
                     .withArrayProperty("command")
                     .add(
-                            literal(
-                                    readiness.isEmpty() || shell
+                            withAddress(
+                                    readiness.isEmpty() || !text.isEmpty()
                                             ? word
                                             : word.replace("${PORT}", "" + OwnJobs.PORT)
                                                     .replace("$PORT", "" + OwnJobs.PORT)));
@@ -228,14 +244,8 @@ final class PodManifest {
                 .putObject("valueFrom")
                 .putObject("fieldRef")
                 .put("fieldPath", "status.podIP");
-        variables(call, readiness.isPresent())
-                .forEach((name, value) ->
-                        env.addObject()
-                                .put("name", name)
-                                .put(
-                                        "value",
-                                        literal(value)
-                                                .replace(ADDRESS, "$(" + ADDRESS_VARIABLE + ")")));
+        variables.forEach((name, value) ->
+                env.addObject().put("name", name).put("value", withAddress(value)));
         if (readiness.isPresent() && call.order().allocation().rank() == 0) {
             probe(container.putObject("readinessProbe"), readiness.get(), job);
             Probe.parse(job.labels().getOrDefault(ReplicaTemplate.LIVENESS, ""))

@@ -138,16 +138,20 @@ final class Requests implements AutoCloseable {
         if (!(decrypted.apply(call.order().spec()).orElse(null) instanceof JobSpec job)) {
             return new Call.Reply(422, VariableCipher.KEY_LOST);
         }
-        return request(
-                "POST",
-                "/api/v1/namespaces/%s/pods".formatted(call.pod().namespace()),
-                PodManifest.of(
-                        new Call.Create(
-                                call.pod(),
-                                call.order().withSpec(job),
-                                call.master(),
-                                call.template(),
-                                call.signature())));
+        ObjectNode pod;
+        try {
+            pod =
+                    PodManifest.of(
+                            new Call.Create(
+                                    call.pod(),
+                                    call.order().withSpec(job),
+                                    call.master(),
+                                    call.template(),
+                                    call.signature()));
+        } catch (IllegalArgumentException unsetVariable) {
+            return new Call.Reply(422, String.valueOf(unsetVariable.getMessage()));
+        }
+        return request("POST", "/api/v1/namespaces/%s/pods".formatted(call.pod().namespace()), pod);
     }
 
     /// Before 1.32, kube-scheduler ignores a change of the status alone.

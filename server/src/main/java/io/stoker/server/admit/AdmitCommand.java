@@ -6,6 +6,8 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.command.CarriedJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
+import io.stoker.model.feature.Matrix;
+import io.stoker.model.image.JobImage;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Json;
@@ -18,9 +20,13 @@ import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.secret.VariableCipher;
 import io.stoker.server.view.Views;
 import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -100,10 +106,64 @@ public final class AdmitCommand implements SiteAdmission {
         } catch (IllegalArgumentException invalid) {
             throw failure(invalidJob(invalid));
         }
+        return accepted(answers);
+    }
+
+    @Override
+    public Accepted confirmed(Command command, List<JobSpec> accepted) {
+        List<Answer> answers = confirm(Question.carried(Question.Action.SUBMIT, command), accepted);
+        return accepted(answers);
+    }
+
+    private static Accepted accepted(List<Answer> answers) {
         return new Accepted(
-                jobs,
+                answers.stream().map(Answer::job).toList(),
                 lines(answers, Answer::changedKeys, "admitCommand has changed: "),
                 lines(answers, Answer::message, "admitCommand: "));
+    }
+
+    /// Of the second answer only the values that were filled in count, so that no other change is
+    /// made twice.
+    private List<Answer> confirm(List<Question> questions, List<JobSpec> accepted) {
+        var answers = new ArrayList<Answer>();
+        var open = new LinkedHashMap<Integer, Question>();
+        for (Question question : questions) {
+            JobSpec filled = FilledValues.filled(shared.whole(), question, question.job());
+            JobSpec known = accepted.get(answers.size());
+            if (differs(question, known, filled)) {
+                open.put(answers.size(), question.about(filled));
+            }
+            answers.add(new Answer(question.job(), "", ""));
+        }
+        Iterator<Answer> second = ask(List.copyOf(open.values())).iterator();
+        open.forEach((index, question) -> {
+            Answer answer = second.next();
+            JobSpec written = questions.get(index).job();
+            JobSpec job =
+                    new FilledValues(written, question.job(), answer.job())
+                            .taken(one -> FilledValues.filled(shared.whole(), question, one))
+                            .orElseThrow(() -> fixed(answer));
+            answers.set(
+                    index,
+                    new Answer(
+                            job,
+                            edit(question, written).changedKeys(job, shared.whole().now()),
+                            answer.message()));
+        });
+        return answers;
+    }
+
+    /// Checks only encrypt variables and leave out reserved labels, which the program need not see.
+    private boolean differs(Question question, JobSpec accepted, JobSpec filled) {
+        JobSpec plain =
+                filled.withLabels(accepted.labels())
+                        .withEnvironment(accepted.environment())
+                        .withPrivateVariables(accepted.privateVariables());
+        return !JobQueues.of(filled).equals(JobQueues.of(accepted))
+                || !plain.equals(accepted)
+                        && !edit(question, accepted)
+                                .changedKeys(plain, shared.whole().now())
+                                .isEmpty();
     }
 
     private static List<String> lines(
@@ -118,23 +178,36 @@ public final class AdmitCommand implements SiteAdmission {
             requireUnchanged(ask(Question.fixed(command, shared.whole().views())));
             return commandAt;
         }
-        JobSpec job =
+        JobImage image =
                 shared.whole()
                         .views()
                         .anyJob(update.jobId())
                         .orElseThrow(() ->
                                 new ProblemException(
-                                        Problem.of(new Rejection.UnknownJob(update.jobId()))))
-                        .spec();
+                                        Problem.of(new Rejection.UnknownJob(update.jobId()))));
+        JobSpec job = image.spec();
         try {
             JobSpec asked = update.applyTo(job);
             Question.Kind kind =
                     job.workload().standsForPods() ? Question.Kind.PODS : Question.Kind.JOB;
             var question = new Question(Question.Action.UPDATE, kind, asked, 0, Optional.of(job));
             Answer answer = ask(List.of(question)).getFirst();
-            return answer.job().equals(asked)
-                    ? commandAt
-                    : update.giving(job, answer.job(), views).orElseThrow(() -> fixed(answer));
+            JobSpec wanted = answer.job();
+            if (!JobQueues.of(wanted).equals(JobQueues.of(job))) {
+                // A job that moves gets the defaults of its new queue.
+                wanted = confirm(List.of(question.about(wanted)), List.of(wanted)).getFirst().job();
+            }
+            LongFunction<Command> given =
+                    wanted.equals(asked)
+                            ? commandAt
+                            : update.giving(job, wanted, views).orElseThrow(() -> fixed(answer));
+            if (image.tasks().isPresent()) {
+                requireUnchanged(
+                        ask(
+                                new JobUpdate(image.id(), given.apply(command.at()))
+                                        .aboutTasks(job, shared.whole().views().tasksOf(image))));
+            }
+            return given;
         } catch (IllegalArgumentException unfit) {
             throw problem(ProblemCode.UPDATE_REFUSED, String.valueOf(unfit.getMessage()));
         }
@@ -145,7 +218,11 @@ public final class AdmitCommand implements SiteAdmission {
         var question =
                 new Question(Question.Action.SUBMIT, Question.Kind.PODS, job, 0, Optional.empty());
         return CompletableFuture.runAsync(
-                        () -> requireUnchanged(ask(List.of(question))), Thread::startVirtualThread)
+                        () -> {
+                            requireUnchanged(ask(List.of(question)));
+                            requireUnchanged(confirm(List.of(question), List.of(job)));
+                        },
+                        Thread::startVirtualThread)
                 .handle((_, refused) ->
                         Optional.ofNullable(refused)
                                 .map(Throwable::getCause)
@@ -240,7 +317,13 @@ public final class AdmitCommand implements SiteAdmission {
         JobSpec job =
                 output.isBlank()
                         ? asked
-                        : run.edit().edited(output, Bodies.defaults(asked.user(), now, views));
+                        : run.edit()
+                                .edited(
+                                        output,
+                                        Bodies.defaults(asked.user(), now, views)
+                                                .withZone(
+                                                        () -> Optional.of(ZoneId.systemDefault())));
+        requireEffect(asked, job);
         // A program that sets a private variable each time changes nothing the second time.
         if (shared.whole().cipher().orElse(null) instanceof VariableCipher cipher) {
             job = cipher.withoutRepeated(job);
@@ -256,6 +339,22 @@ public final class AdmitCommand implements SiteAdmission {
         }
         String keys = run.edit().changedKeys(job, now);
         return new Answer(job, keys.isEmpty() ? "other settings" : keys, run.result().message());
+    }
+
+    /// A value from `matrix` or `secrets` would replace one that the program has put into `env`.
+    private static void requireEffect(JobSpec asked, JobSpec job) {
+        Set<String> swept = Matrix.of(job).map(matrix -> matrix.lists().keySet()).orElse(Set.of());
+        job.environment()
+                .forEach((name, value) -> {
+                    if (!value.equals(asked.environment().get(name))
+                            && (swept.contains(name)
+                                    || job.environment().containsKey(JobSpec.SECRET + name))) {
+                        throw problem(
+                                ProblemCode.ADMIT_COMMAND_REFUSED,
+                                "admitCommand sets the variable %s; take it out of matrix and secrets"
+                                        .formatted(name));
+                    }
+                });
     }
 
     private int usualPriority(JobSpec job) {

@@ -2,6 +2,8 @@ package io.stoker.server.admit;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
+import io.stoker.model.feature.ScriptImage;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
@@ -9,14 +11,19 @@ import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.ServiceFile;
+import io.stoker.spec.sbatch.ContainerOptions;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Both files go through the reader of job files, and only the difference is applied to the job. So
 /// nothing is lost that a file cannot say, such as some options of `sbatch`.
 final class JobFileEdit {
+    private static final Pattern IMAGE_OPTION = Pattern.compile("(?md)^image=(.*)$");
+
     /// The program sees their names in `env`, and may keep, replace or remove each.
     private final PrivateVariables encrypted;
 
@@ -53,7 +62,45 @@ final class JobFileEdit {
     }
 
     Map<String, Object> file() {
-        return file;
+        var shown = new LinkedHashMap<>(file);
+        optionImage(job).ifPresent(image -> shown.put("image", image));
+        return shown;
+    }
+
+    /// {@return the `--container-image` of a batch script, which is shown as its `image`}
+    private static Optional<String> optionImage(JobSpec job) {
+        return IMAGE_OPTION
+                .matcher(job.environment().getOrDefault(ContainerOptions.VARIABLE, ""))
+                .results()
+                .map(found -> found.group(1))
+                .reduce((_, last) -> last)
+                .filter(_ -> ScriptImage.of(job).isEmpty());
+    }
+
+    /// The script keeps its other container options.
+    private JobSpec withOptionImage(JobSpec edited, Tree.Entries printed) {
+        String image =
+                printed.get("image").orElse(null) instanceof Tree.Scalar named
+                                && named.kind() != Tree.Kind.NOTHING
+                        ? named.text()
+                        : "";
+        if (optionImage(job).filter(old -> !old.equals(image)).isEmpty()) {
+            return edited;
+        }
+        var variables = new TreeMap<>(edited.environment());
+        String line =
+                "image=" + (image.isEmpty() ? "" : JobSpec.requireText("image", image, 1_024));
+        variables.compute(
+                ContainerOptions.VARIABLE,
+                (_, options) ->
+                        image.isEmpty()
+                                ? null
+                                : options == null
+                                        ? line
+                                        : IMAGE_OPTION
+                                                .matcher(options)
+                                                .replaceAll(Matcher.quoteReplacement(line)));
+        return edited.withEnvironment(variables);
     }
 
     private static Map<String, String> without(Map<String, String> all, Map<String, String> some) {
@@ -67,7 +114,20 @@ final class JobFileEdit {
         var known = new ArrayList<FileProblem>();
         JobSpec shown = read(tree(), defaults, known);
         var problems = new ArrayList<FileProblem>();
-        JobSpec printed = read(tree(text), defaults, problems);
+        Tree.Entries all = tree(text);
+        boolean apart = optionImage(job).isPresent();
+        var keys =
+                new Tree.Entries(
+                        all.values().stream()
+                                .filter(one -> !(apart && one.key().equals("image")))
+                                .toList(),
+                        all.mark());
+        JobSpec printed = read(keys, defaults, problems);
+        // The program is given seconds, so its small numbers need no unit.
+        problems.removeIf(one ->
+                one.pointer().equals("/time/limit") && printed.time().limitMillis() > 0
+                        || one.pointer().equals("/idleTimeout")
+                                && Interactive.of(printed.labels()).idleMillis() > 0);
         // What a file could not have said in the first place is not the program's fault.
         var wrong = new ArrayList<>(problems.stream().map(JobFileEdit::text).toList());
         wrong.removeAll(known.stream().map(JobFileEdit::text).toList());
@@ -79,7 +139,9 @@ final class JobFileEdit {
                     "user: expected %s, since it cannot be changed, found %s"
                             .formatted(job.user(), printed.user()));
         }
-        return withPrivateValues((JobSpec) Objects.requireNonNull(merged(job, shown, printed)));
+        return withOptionImage(
+                withPrivateValues((JobSpec) Objects.requireNonNull(merged(job, shown, printed))),
+                all);
     }
 
     /// A private variable with a new value keeps its name there, and so is encrypted again.

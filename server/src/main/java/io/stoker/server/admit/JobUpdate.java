@@ -4,10 +4,13 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.JobChanges;
 import io.stoker.model.feature.ReservedNames;
+import io.stoker.model.image.JobImage;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.server.http.QueueChoice;
 import io.stoker.server.secret.PrivateNames;
 import io.stoker.server.view.Views;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,8 +45,37 @@ record JobUpdate(long jobId, Command command) {
             case Command.SetNodeSelector c -> NodeSelector.with(job, c.role(), c.selector());
             case Command.ScaleJob c -> c.workers() == 0 ? job : job.withWorkers(c.workers());
             case Command.SetDependencies c -> job.withDependencies(c.dependencies());
+            case Command.ReopenJob _ when job.time().deadlineAt() > 0 ->
+                    JobChanges.apply(job, new TreeMap<>(Map.of(JobChanges.DEADLINE_AT, "0")));
             default -> amendment().map(amend -> JobChanges.apply(job, amend)).orElse(job);
         };
+    }
+
+    /// {@return a question for each kind of task that the command reaches, and that an earlier
+    /// update has made unlike its array}
+    List<Question> aboutTasks(JobSpec array, Stream<JobImage> tasks) {
+        var seen = new HashSet<>(List.of(ownValues(applyTo(array))));
+        return tasks.filter(task -> task.state().terminal() == command instanceof Command.ReopenJob)
+                .map(JobImage::spec)
+                .filter(task -> seen.add(ownValues(applyTo(task))))
+                .map(task ->
+                        new Question(
+                                Question.Action.UPDATE,
+                                Question.Kind.JOB,
+                                applyTo(task),
+                                0,
+                                Optional.of(task)))
+                .toList();
+    }
+
+    private static List<Object> ownValues(JobSpec task) {
+        return List.of(
+                task.time().limitMillis(),
+                task.priority(),
+                task.workers(),
+                task.worker(),
+                NodeSelector.of(task),
+                task.name());
     }
 
     /// {@return the command that gives `wanted`; empty when no command of this kind does}

@@ -94,7 +94,11 @@ record Question(Action action, Kind kind, JobSpec job, int replicas, Optional<Jo
     /// A job that names nobody belongs to its submitter.
     Question ownedBy(String caller) {
         return job.user().equals(Identity.NOBODY) && !caller.isEmpty() && action == Action.SUBMIT
-                ? new Question(action, kind, job.withUser(caller), replicas, before)
+                ? about(job.withUser(caller))
                 : this;
+    }
+
+    Question about(JobSpec other) {
+        return new Question(action, kind, other, replicas, before);
     }
 }

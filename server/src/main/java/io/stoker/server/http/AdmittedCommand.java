@@ -65,6 +65,10 @@ public final class AdmittedCommand {
     private final List<JobSpec> jobs = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+
+    /// The jobs as the site's program got them; empty until it has changed one.
+    private List<JobSpec> asked = List.of();
+
     private Optional<LongUnaryOperator> mask = Optional.empty();
     private CompletableFuture<List<String>> stateWarnings =
             CompletableFuture.completedFuture(List.of());
@@ -104,14 +108,20 @@ public final class AdmittedCommand {
     private AdmittedCommand askSite(boolean submits) {
         if (controller.siteAdmission().orElse(null) instanceof SiteAdmission site
                 && !(submits && isRepeated())) {
-            SiteAdmission.Accepted accepted = site.submitted(at(controller.now()));
-            notes.addAll(accepted.notes());
-            warnings.addAll(accepted.warnings());
-            if (!accepted.jobs().equals(jobs)) {
-                check(accepted.jobs());
-            }
+            SiteAdmission.Accepted first = site.submitted(at(controller.now()));
+            take(first);
+            take(site.confirmed(at(controller.now()), first.jobs()));
         }
         return this;
+    }
+
+    private void take(SiteAdmission.Accepted accepted) {
+        notes.addAll(accepted.notes());
+        warnings.addAll(accepted.warnings());
+        if (!accepted.jobs().equals(jobs)) {
+            asked = List.copyOf(jobs);
+            check(accepted.jobs());
+        }
     }
 
     /// A retry gets its first answer, whatever the program would say now. This also refuses a
@@ -227,6 +237,17 @@ public final class AdmittedCommand {
                             ProblemCode.INVALID_FIELD,
                             "executor: pods is reserved for jobs that stand for Kubernetes pods; create the pods in Kubernetes instead"));
         }
+        for (String name : job.environment().keySet()) {
+            if (name.startsWith(JobSpec.SECRET)
+                    && PrivateNames.isReadByController(name.substring(JobSpec.SECRET.length()))) {
+                // No check would see its value.
+                throw new ProblemException(
+                        Problem.of(
+                                ProblemCode.INVALID_FIELD,
+                                "secrets: %s is a reserved name; write its key, or choose another name"
+                                        .formatted(name.substring(JobSpec.SECRET.length()))));
+            }
+        }
         JobSpec allowed =
                 service
                         ? ReservedNames.ofTemplate(job, warnings::add)
@@ -274,7 +295,8 @@ public final class AdmittedCommand {
     }
 
     private JobSpec queues(JobSpec job) {
-        return new QueueChoice(controller.views(), warnings::add).submitted(job);
+        var choice = new QueueChoice(controller.views(), warnings::add);
+        return asked.isEmpty() ? choice.submitted(job) : choice.edited(asked.get(jobs.size()), job);
     }
 
     private JobSpec oldDependencies(JobSpec job) {

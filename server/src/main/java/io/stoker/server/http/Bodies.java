@@ -17,15 +17,19 @@ import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.ServiceFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.text.TextInput;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -68,7 +72,20 @@ public final class Bodies {
     }
 
     private static JobFile.Defaults defaults(Request request, long now, Views views) {
-        return defaults(Callers.submitter(request), now, views);
+        return defaults(Callers.submitter(request), now, views).withZone(() -> zone(request));
+    }
+
+    /// {@return the zone that the client names as its own}
+    public static Optional<ZoneId> zone(Request request) {
+        Optional<String> name = request.header("stoker-time-zone");
+        try {
+            return name.map(id -> ZoneId.of(id, ZoneId.SHORT_IDS));
+        } catch (DateTimeException unknown) {
+            throw Problem.parameter(
+                    SubmitterClock.HEADER,
+                    "expected a zone such as Europe/Berlin or +01:00, found %.100s"
+                            .formatted(name.orElseThrow()));
+        }
     }
 
     /// {@return what the reader of a job file needs to know of the cluster}
@@ -81,7 +98,8 @@ public final class Bodies {
                 () -> gpus(views),
                 views::defaultQueue,
                 views::admission,
-                () -> nodes(views));
+                () -> nodes(views),
+                Optional::empty);
     }
 
     /// {@return the GPUs of the cluster's nodes, and of those that its pools can start}
@@ -128,9 +146,12 @@ public final class Bodies {
     }
 
     /// {@return the service that the body describes}
-    public static ServiceSpec service(Tree body, String user, long now, Views views) {
+    public static ServiceSpec service(
+            Tree body, Request request, String user, long now, Views views) {
         List<FileProblem> problems = new ArrayList<>();
-        ServiceSpec spec = ServiceFile.parse(body, defaults(user, now, views), problems);
+        ServiceSpec spec =
+                ServiceFile.parse(
+                        body, defaults(user, now, views).withZone(() -> zone(request)), problems);
         if (!problems.isEmpty()) {
             throw new ProblemException(Problem.ofFields(problems));
         }

@@ -41,6 +41,22 @@ public record QueueChoice(Views views, Consumer<String> warn) {
         return bind(job);
     }
 
+    /// {@return the same for a job that the site's program has changed} Its queue and priority stay
+    /// as the program has set them, unless it names a partition, an account or a QOS.
+    JobSpec edited(JobSpec before, JobSpec job) {
+        boolean names =
+                !job.queue().equals(before.queue()) && isShared(job.queue())
+                        || Stream.of(ACCOUNT, QOS, JobQueues.PARTITION, JobQueues.QOS)
+                                .anyMatch(label ->
+                                        !Objects.equals(
+                                                before.labels().get(label),
+                                                job.labels().get(label)));
+        JobSpec bound = names ? submitted(job) : job;
+        return job.priority() == JobQueues.rules(job, views::admission).usualPriority()
+                ? bound
+                : bound.withPriority(job.priority());
+    }
+
     private JobSpec withLabelChecked(JobSpec job, String label, String queue) {
         boolean partition = label.equals(JobQueues.PARTITION);
         boolean script = job.environment().containsKey(OptionVariables.SUBMIT_DIR);

@@ -31,6 +31,12 @@ public interface SiteAdmission {
     /// {@return the jobs of a command as the program wants them; other checks must follow}
     Accepted submitted(Command command);
 
+    /// Asks again about each job that would run with other values than the program has accepted,
+    /// such as its queue's defaults.
+    ///
+    /// @param command with the jobs that the other checks have made of `accepted`
+    Accepted confirmed(Command command, List<JobSpec> accepted);
+
     /// {@return the command to propose instead; the same one if it changes no job}
     LongFunction<Command> updated(LongFunction<Command> commandAt);
 

@@ -66,7 +66,7 @@ public final class PrivateNames {
                 .toList();
     }
 
-    private static boolean isReadByController(String name) {
+    public static boolean isReadByController(String name) {
         return name.startsWith(JobSpec.SECRET)
                 || SLURM_OPTION.matcher(name).matches()
                 || ReservedNames.setter(name).isPresent()

@@ -184,7 +184,8 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
 
     private JobFile.Accepted parse(SlurmScript.Job script) {
         JobFile.Defaults defaults =
-                Bodies.defaults(question.user(), controller.now(), controller.views());
+                Bodies.defaults(question.user(), controller.now(), controller.views())
+                        .withZone(() -> Optional.of(style.zone()));
         return switch (JobFile.parse(script.file(), defaults)) {
             case JobFile.Accepted accepted -> accepted;
             case JobFile.Refused refused ->

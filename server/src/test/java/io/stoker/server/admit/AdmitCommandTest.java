@@ -322,6 +322,94 @@ class AdmitCommandTest {
                 .contains("admitCommand refuses the job: not today");
     }
 
+    private void queue(String name, String settings) {
+        Got got =
+                server.send("PUT", "/api/v1/queues/" + name, "{\"admission\":{" + settings + "}}");
+        assertThat(got.status()).as(got.body()).isLessThan(300);
+    }
+
+    @Test
+    void theDefaultsOfAQueueAreCheckedToo() throws IOException {
+        queue("long", "\"defaultTimeSeconds\":36000");
+        job("name: plain");
+        program("if grep -q 36000; then %s; fi".formatted(REFUSE));
+
+        assertRefused(job("queue: long"));
+        assertRefused(job("queue: long, name: n, schedule: '@yearly'"));
+        assertRefused(submit(JOBS, "{name: f, jobs: {a: {run: w}, b: {run: w, queue: long}}}"));
+        assertRefused(server.post(JOBS + "/1/update", "{\"queue\":\"long\"}"));
+        assertThat(submit(JOBS, SERVICE.formatted("w, queue: long")).status()).isEqualTo(201);
+
+        edits("s/36000/120/; s/work\"/nice work\"/");
+        JsonNode job = job("queue: long").json();
+        assertThat(job.at("/spec/time/limitSeconds").asInt()).as("%s", job).isEqualTo(120);
+        assertThat(job.at("/spec/workload/text").asText()).isEqualTo("nice work");
+    }
+
+    @Test
+    void theSizeOfWholeNodesIsCheckedToo() throws IOException {
+        program("if grep -q '\"gpus\":8'; then %s; fi".formatted(REFUSE));
+        assertRefused(job("wholeNodes: true"));
+
+        edits("s/\"gpus\":8/\"gpus\":4/");
+        assertThat(job("wholeNodes: true").body()).contains("cannot be made here: gpus");
+    }
+
+    @Test
+    void noOtherKeyUndoesAChange() throws IOException {
+        queue("lab", "\"priority\":800");
+        queue("course", "\"priority\":700");
+        edits("s/\"queue\":\"lab\",\"priority\":800/\"queue\":\"course\",\"priority\":100/");
+        long id = slurm("sbatch", "-H", "-A", "lab", "--wrap", "work").submitted();
+        JobSpec stored = shell.views().job(id).orElseThrow().spec();
+        assertThat(stored.queue()).isEqualTo("course");
+        assertThat(stored.priority()).isEqualTo(100);
+
+        edits("s/\"env\":{/&\"SITE\":\"on\"/");
+        assertThat(job("matrix: {SITE: [off]}").body()).contains("sets the variable SITE");
+        assertThat(job("secrets: {SITE: mine}").body()).contains("sets the variable SITE");
+        assertThat(job("secrets: {STOKER_SETUP_COMMAND: mine}").body())
+                .contains("is a reserved name");
+    }
+
+    @Test
+    void theContainerOfAScriptIsItsImage() throws IOException {
+        edits("s/\"image\":\"any\"/\"image\":\"site\"/");
+
+        long id =
+                slurm(
+                                "sbatch",
+                                "-H",
+                                "--container-image=any",
+                                "--container-mounts=/a:/b",
+                                "--wrap",
+                                "work")
+                        .submitted();
+
+        assertThat(shell.views().job(id).orElseThrow().spec().environment())
+                .containsEntry("STOKER_CONTAINER", "image=site\nmounts=/a:/b");
+    }
+
+    @Test
+    void aChangeOfAnArrayIsCheckedWithWhatItsTasksHave() throws IOException {
+        job("array: 0-1, time: {limit: 1h}");
+        program(
+                "if sed 's/\"before.*//' | grep -q 'priority\":7,.*36000'; then %s; fi"
+                        .formatted(REFUSE));
+        assertThat(server.post(JOBS + "/1_0/update", "{\"time\":\"10h\"}").status()).isEqualTo(200);
+
+        assertRefused(server.post(JOBS + "/1/priority", "{\"priority\":7}"));
+    }
+
+    @Test
+    void aJobThatRunsAgainIsCheckedWithoutItsDeadline() throws IOException {
+        job("time: {deadline: +1h}");
+        server.post(JOBS + "/1/cancel", "");
+        program("sed 's/\"before.*//' | grep -q deadline || { %s; }".formatted(REFUSE));
+
+        assertRefused(server.post(JOBS + "/1/requeue", ""));
+    }
+
     /// As from inside a job of ana's.
     private ScriptCommands.Reply.Answer slurm(String command, String... words) {
         var question =

@@ -70,7 +70,7 @@ class ReservationsTest {
                     {"gpus":1}                                          | 422 | name
                     {"name":"a"}                                        | 422 | exactly one of nodes, block or rack, and gpus
                     {"name":"a","gpus":1,"rack":"r"}                    | 422 | found 2 of them
-                    {"name":"a","gpus":1,"start":"soon"}                | 422 | expected now or
+                    {"name":"a","gpus":1,"start":"soon"}                | 422 | expected a time such as
                     {"name":"a","gpus":1,"cron":"0 6 * * *"}            | 422 | give the length of each occurrence
                     {"name":"a","gpus":1,"zone":"UTC"}                  | 422 | needs cron
                     {"name":"a","gpus":1,"kind":"party"}                | 422 | kind

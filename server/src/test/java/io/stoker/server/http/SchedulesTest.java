@@ -133,7 +133,7 @@ class SchedulesTest {
 
     @Test
     void aJobWithABeginTimeWaitsForIt() {
-        long id = server.submit("{\"name\":\"later\",\"run\":\"x\",\"begin\":\"tomorrow 06:00\"}");
+        long id = server.submit("{\"name\":\"later\",\"run\":\"x\",\"begin\":\"tomorrow 06:00Z\"}");
 
         JsonNode job = server.get("/api/v1/jobs/" + id).json();
         assertThat(job.toString()).contains("T06:00:00Z");

@@ -2,10 +2,10 @@ package io.stoker.spec.jobfile;
 
 import io.stoker.model.Admission;
 import io.stoker.model.WaitFor;
-import io.stoker.spec.document.BeginTimes;
+import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.document.Tree;
-import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +17,14 @@ import java.util.OptionalLong;
 /// @param at epoch ms, 0 for none
 record DeadlineFields(long at, Admission admission) {
 
-    static DeadlineFields read(Fields time, long now) {
+    static DeadlineFields read(Fields time, SubmitterClock clock) {
         Optional<Tree> value = time.tree("deadline");
         if (value.isEmpty() || !(value.get() instanceof Tree.Entries)) {
-            return new DeadlineFields(point(time, "deadline", now), Admission.NONE);
+            BareNumbers.requireTimeUnit(time, "deadline");
+            return new DeadlineFields(clock.deadline(time, "deadline").orElse(0), Admission.NONE);
         }
         return time.map("deadline")
-                .map(fields -> map(fields, now))
+                .map(fields -> map(fields, clock))
                 .orElse(new DeadlineFields(0, Admission.NONE));
     }
 
@@ -36,18 +37,20 @@ record DeadlineFields(long at, Admission admission) {
         return time.choice("waitFor", words).orElse(WaitFor.NONE);
     }
 
-    private static DeadlineFields map(Fields fields, long now) {
+    private static DeadlineFields map(Fields fields, SubmitterClock clock) {
         if (fields.has("at") == fields.has("in")) {
             fields.missing("at", "expected either at, a time, or in, a duration from now");
         }
-        long at = point(fields, "at", now);
+        BareNumbers.requireTimeUnit(fields, "at");
+        BareNumbers.requireTimeUnit(fields, "in");
+        long at = clock.deadline(fields, "at").orElse(0);
         OptionalLong in = fields.durationMillis("in");
         Admission admission =
                 fields.text("admission")
                         .map(word -> admission(fields, word))
                         .orElse(Admission.NONE);
         fields.finish();
-        return new DeadlineFields(in.isPresent() ? now + in.getAsLong() : at, admission);
+        return new DeadlineFields(in.isPresent() ? clock.now() + in.getAsLong() : at, admission);
     }
 
     private static Admission admission(Fields fields, String word) {
@@ -58,13 +61,5 @@ record DeadlineFields(long at, Admission admission) {
         }
         fields.wrong("admission", "expected best-effort, preferred or guaranteed, found " + word);
         return Admission.NONE;
-    }
-
-    private static long point(Fields fields, String name, long now) {
-        return fields.quantity(
-                        name,
-                        BeginTimes.EXPECTED,
-                        text -> BeginTimes.deadlineMillis(text, now, ZoneOffset.UTC))
-                .orElse(0);
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.spec.jobfile;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.interactive.Interactive;
+import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.Fields;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,6 +32,7 @@ final class InteractiveKeys {
                 labels.clear();
             }
         }
+        BareNumbers.requireTimeUnit(fields, "idleTimeout");
         fields.durationMillis("idleTimeout")
                 .ifPresent(millis -> {
                     if (millis < 1_000) {

@@ -11,13 +11,14 @@ import io.stoker.model.access.UserSecret;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.policy.PriorityClass;
 import io.stoker.model.schedule.ScheduleSpec;
-import io.stoker.spec.document.BeginTimes;
+import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.PathFields;
 import io.stoker.spec.document.Quantities;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.document.Tree;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +67,13 @@ final class JobDecoder {
         job = job.withWorkload(workload(fields));
         Optional<Fields> retries = RetryFields.detailed(fields);
         Optional<WorkerRetryFields> perWorker = retries.flatMap(WorkerRetryFields::read);
-        job = SharingFields.read(fields, job, perWorker).withTime(time(fields, defaults.now()));
+        job = SharingFields.read(fields, job, perWorker).withTime(time(fields, defaults.clock()));
         job = RetryFields.read(fields, retries, job);
-        job = MapFields.read(fields, LaunchFields.read(fields, rules(fields, defaults, job)));
+        job =
+                MapFields.read(
+                        fields,
+                        LaunchFields.read(fields, rules(fields, defaults, job)),
+                        perWorker.isPresent());
         job = resources.site.apply(job, resources.written());
         job = ResultFields.read(fields, LogFields.read(fields, job));
         job = perWorker.isPresent() ? perWorker.get().applyTo(job) : job;
@@ -77,7 +82,7 @@ final class JobDecoder {
                         fields, job, top.text("kind").equals(Optional.of(ServiceFile.KIND)));
         ExecLimits.check(fields, job);
         notYet(fields);
-        Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job);
+        Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job, defaults.clock());
         boolean named =
                 fields.has("name") || top.map("metadata").filter(m -> m.has("name")).isPresent();
         if (schedule.isPresent() && !named) {
@@ -339,7 +344,7 @@ final class JobDecoder {
         job = SelectorField.read(fields, job, "");
         job = NotifyField.read(fields, job);
         job = job.withOutput(output(fields));
-        Optional<String> workdir = fields.text("workdir");
+        Optional<String> workdir = PathFields.path(fields, "workdir");
         if (workdir.isPresent()) {
             JobSpec before = job;
             job =
@@ -355,11 +360,11 @@ final class JobDecoder {
 
     private static OutputRules output(Fields fields) {
         if (fields.tree("output").filter(Tree.Entries.class::isInstance).isEmpty()) {
-            String file = fields.text("output").orElse("");
+            String file = PathFields.path(fields, "output", PathFields.IN_OUTPUT).orElse("");
             return fields.made("output", OutputRules.NONE, () -> new OutputRules(file, false));
         }
         Fields inner = fields.map("output").orElseThrow();
-        Optional<String> file = inner.text("file");
+        Optional<String> file = PathFields.path(inner, "file", PathFields.IN_OUTPUT);
         if (file.isEmpty()) {
             inner.missing("file", "expected a name such as logs/%x-%j.out");
         }
@@ -368,8 +373,8 @@ final class JobDecoder {
         return inner.made("file", OutputRules.NONE, () -> new OutputRules(file.orElse(""), append));
     }
 
-    private static TimeRules time(Fields fields, long now) {
-        OptionalLong early = begin(fields, now);
+    private static TimeRules time(Fields fields, SubmitterClock clock) {
+        OptionalLong early = clock.begin(fields, "begin");
         if (fields.tree("time").orElse(null) instanceof Tree.Scalar alone) {
             fields.wrong("time", "expected a map such as {limit: 2h}, found " + alone.described());
             return TimeRules.NONE;
@@ -384,8 +389,9 @@ final class JobDecoder {
             fields.wrong("begin", "means the same as time.begin; give one of them");
         }
         long limit = inner.durationMillis("limit").orElse(0);
-        DeadlineFields deadline = DeadlineFields.read(inner, now);
-        long begin = begin(inner, now).orElse(early.orElse(0));
+        BareNumbers.requireTimeUnit(inner, "limit");
+        DeadlineFields deadline = DeadlineFields.read(inner, clock);
+        long begin = clock.begin(inner, "begin").orElse(early.orElse(0));
         if (deadline.at() > 0 && deadline.at() <= begin) {
             inner.wrong(
                     "deadline",
@@ -412,11 +418,6 @@ final class JobDecoder {
                                         deadline.admission(),
                                         WaitFor.NONE));
         return inner.made("waitFor", rules, () -> rules.withWaitFor(waitFor));
-    }
-
-    private static OptionalLong begin(Fields fields, long now) {
-        return fields.quantity(
-                "begin", BeginTimes.EXPECTED, text -> BeginTimes.millis(text, now, ZoneOffset.UTC));
     }
 
     private static void notYet(Fields fields) {

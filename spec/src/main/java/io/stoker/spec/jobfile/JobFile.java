@@ -11,8 +11,11 @@ import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -58,6 +61,7 @@ public final class JobFile {
     /// @param gpuTypes those of the cluster; only asked for when the file names a type
     /// @param gpus those of the cluster's nodes; only asked for when the file names more than a
     ///   count
+    /// @param zone the submitter's, for times that name none
     public record Defaults(
             long now,
             String user,
@@ -66,7 +70,8 @@ public final class JobFile {
             Supplier<Stream<GpuSpec>> gpus,
             UnaryOperator<String> queueOfUser,
             Function<String, QueueAdmission> admission,
-            Supplier<Stream<NodeSpec>> nodes) {
+            Supplier<Stream<NodeSpec>> nodes,
+            Supplier<Optional<ZoneId>> zone) {
 
         /// Defaults where nothing is known of the cluster.
         public Defaults(long now, String user) {
@@ -78,11 +83,22 @@ public final class JobFile {
                     Stream::empty,
                     _ -> JobSpec.DEFAULT_QUEUE,
                     _ -> QueueAdmission.OPEN,
-                    Stream::empty);
+                    Stream::empty,
+                    () -> Optional.of(ZoneOffset.UTC));
         }
 
         public Defaults withJobs(Function<String, OptionalLong> named) {
-            return new Defaults(now, user, named, gpuTypes, gpus, queueOfUser, admission, nodes);
+            return new Defaults(
+                    now, user, named, gpuTypes, gpus, queueOfUser, admission, nodes, zone);
+        }
+
+        public Defaults withZone(Supplier<Optional<ZoneId>> submitters) {
+            return new Defaults(
+                    now, user, jobNamed, gpuTypes, gpus, queueOfUser, admission, nodes, submitters);
+        }
+
+        SubmitterClock clock() {
+            return new SubmitterClock(now, zone);
         }
 
         /// {@return the job with its user's queue, and that queue's priority, where the file names

@@ -10,6 +10,7 @@ import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.gang.MpiJob;
 import io.stoker.model.gang.OnePerNode;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.PathFields;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.text.ShellText;
@@ -60,7 +61,7 @@ final class LaunchFields {
     }
 
     private static JobSpec mounts(Fields fields, JobSpec job) {
-        List<String> entries = fields.texts("mounts").orElse(List.of());
+        List<String> entries = PathFields.paths(fields, "mounts");
         if (entries.isEmpty()) {
             return job;
         }
@@ -85,7 +86,7 @@ final class LaunchFields {
     }
 
     private static JobSpec image(Fields fields, JobSpec launched) {
-        Optional<String> image = fields.text("image");
+        Optional<String> image = PathFields.path(fields, "image");
         if (image.isEmpty()) {
             return launched;
         }

@@ -3,10 +3,9 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.reservation.ReservationSpec;
 import io.stoker.model.reservation.ReservationSpec.Place;
 import io.stoker.model.schedule.CronRule;
-import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
-import java.time.ZoneOffset;
+import io.stoker.spec.document.SubmitterClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,9 +30,8 @@ public final class ReservationFields {
     public record Read(ReservationSpec spec, long firstAt) {}
 
     /// {@return the reservation; what is wrong with it stands in the fields' problems}
-    ///
-    /// @param now epoch ms that spans count from
-    public static Optional<Read> read(Fields fields, long now) {
+    public static Optional<Read> read(Fields fields, SubmitterClock clock) {
+        long now = clock.now();
         Optional<String> name = fields.text("name");
         if (name.isEmpty()) {
             fields.missing("name", "expected a name such as maint-rack-7");
@@ -41,10 +39,10 @@ public final class ReservationFields {
         boolean maintenance =
                 fields.choice("kind", Map.of("reservation", false, "maintenance", true))
                         .orElse(false);
-        long start = start(fields, now);
+        long start = clock.begin(fields, "start").orElse(now);
         OptionalLong duration = fields.durationMillis("duration");
         boolean endless = !fields.has("duration");
-        Optional<CronRule> cron = cron(fields);
+        Optional<CronRule> cron = cron(fields, clock);
         List<String> nodes = fields.texts("nodes").orElse(List.of());
         String block = fields.text("block").orElse("");
         String rack = fields.text("rack").orElse("");
@@ -94,21 +92,7 @@ public final class ReservationFields {
         }
     }
 
-    private static long start(Fields fields, long now) {
-        Optional<String> text = fields.text("start");
-        if (text.isEmpty() || text.get().equals("now")) {
-            return now;
-        }
-        OptionalLong at = BeginTimes.millis(text.get(), now, ZoneOffset.UTC);
-        if (at.isEmpty()) {
-            fields.wrong(
-                    "start",
-                    "expected now or %s, found %s".formatted(BeginTimes.EXPECTED, text.get()));
-        }
-        return at.orElse(now);
-    }
-
-    private static Optional<CronRule> cron(Fields fields) {
+    private static Optional<CronRule> cron(Fields fields, SubmitterClock clock) {
         Optional<String> rule = fields.text("cron");
         Optional<String> zone = fields.text("zone");
         if (rule.isEmpty()) {
@@ -120,6 +104,6 @@ public final class ReservationFields {
         return fields.made(
                 "cron",
                 Optional.empty(),
-                () -> Optional.of(new CronRule(rule.get(), zone.orElse(CronRule.DEFAULT_ZONE))));
+                () -> Optional.of(new CronRule(rule.get(), zone.orElseGet(clock::cronZone))));
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.capacity.GpuRequestBuilder;
 import io.stoker.model.capacity.Isolation;
 import io.stoker.model.capacity.NamedResources;
 import io.stoker.model.capacity.WorkerRequest;
+import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Quantities;
@@ -81,6 +82,8 @@ final class ResourceFields {
                         .orElse(0);
         long power =
                 fields.quantity("power", "watts such as 350 or 350W", Quantities::watts).orElse(0);
+        BareNumbers.requireSizeUnit(fields, "memory");
+        BareNumbers.requireSizeUnit(fields, "scratch");
         NamedResources named =
                 fields.made(
                         "requests",

@@ -4,6 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.ResultRules;
 import io.stoker.model.Workload;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.PathFields;
 import java.util.List;
 
 /// Reads `outputs` and `keepOutputs`.
@@ -12,7 +13,7 @@ final class ResultFields {
     private ResultFields() {}
 
     static JobSpec read(Fields fields, JobSpec job) {
-        List<String> promised = fields.texts("outputs").orElse(List.of());
+        List<String> promised = PathFields.paths(fields, "outputs");
         long keepMillis = fields.durationMillis("keepOutputs").orElse(0);
         if (!promised.isEmpty() && job.workload() instanceof Workload.Builtin) {
             fields.wrong("outputs", "needs run, found a built-in workload");

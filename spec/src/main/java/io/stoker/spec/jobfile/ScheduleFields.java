@@ -5,6 +5,7 @@ import io.stoker.model.schedule.CronRule;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.schedule.ScheduleSpec.Overlap;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.document.Tree;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,33 +22,36 @@ final class ScheduleFields {
 
     private ScheduleFields() {}
 
-    private static CronRule rule(String text) {
+    private static CronRule rule(String text, SubmitterClock clock) {
         Matcher zoned = ZONED.matcher(text);
-        return zoned.matches() ? new CronRule(zoned.group(2), zoned.group(1)) : CronRule.utc(text);
+        return zoned.matches()
+                ? new CronRule(zoned.group(2), zoned.group(1))
+                : new CronRule(text, clock.cronZone());
     }
 
     /// {@return the schedule of this job, empty for a job that runs once}
-    static Optional<ScheduleSpec> read(Fields fields, JobSpec job) {
+    static Optional<ScheduleSpec> read(Fields fields, JobSpec job, SubmitterClock clock) {
         Optional<Tree> tree = fields.tree("schedule");
         if (tree.isEmpty()) {
             return Optional.empty();
         }
         if (tree.get() instanceof Tree.Scalar scalar) {
-            CronRule cron = fields.made("schedule", ANY, () -> rule(scalar.text()));
+            CronRule cron = fields.made("schedule", ANY, () -> rule(scalar.text(), clock));
             return spec(fields, "schedule", cron, Overlap.SKIP, false, job);
         }
         Optional<Fields> inner = fields.map("schedule");
-        return inner.flatMap(more -> read(fields, more, job));
+        return inner.flatMap(more -> read(fields, more, job, clock));
     }
 
-    private static Optional<ScheduleSpec> read(Fields fields, Fields inner, JobSpec job) {
+    private static Optional<ScheduleSpec> read(
+            Fields fields, Fields inner, JobSpec job, SubmitterClock clock) {
         Optional<String> expression = inner.text("cron");
         if (expression.isEmpty()) {
             inner.missing("cron", "expected a rule such as \"0 6 * * 1-5\"");
         }
         String zone = inner.text("zone").orElse(CronRule.DEFAULT_ZONE);
         inner.made("zone", ANY, () -> new CronRule("@daily", zone));
-        CronRule cron = inner.made("cron", ANY, () -> rule(expression.orElse("@daily")));
+        CronRule cron = inner.made("cron", ANY, () -> rule(expression.orElse("@daily"), clock));
         if (inner.has("zone") && ZONED.matcher(expression.orElse("")).matches()) {
             inner.wrong("zone", "the rule names a zone too; leave one of the two out");
         }

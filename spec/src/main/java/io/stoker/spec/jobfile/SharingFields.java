@@ -12,6 +12,7 @@ import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.feature.FrameworkCheckpoints;
 import io.stoker.model.gang.WarmStart;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.PathFields;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -165,7 +166,7 @@ final class SharingFields {
     /// {@return where the job saves on a shared file system; empty when the nodes keep its
     /// checkpoints}
     private static String sharedPath(Fields inner) {
-        String path = inner.text("path").orElse("");
+        String path = PathFields.path(inner, "path", PathFields.IN_CHECKPOINTS).orElse("");
         String store = inner.text("store").orElse(path.isEmpty() ? "stoker" : "path");
         if (!path.isEmpty() && !path.startsWith("/")) {
             inner.wrong("path", "expected an absolute path that all nodes share, found " + path);

@@ -4,9 +4,11 @@ import io.stoker.model.text.Plural;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.PathFields;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.text.PathText;
 import io.stoker.spec.text.Umask;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
@@ -268,12 +270,15 @@ public final class SlurmScript {
         rules.putStops();
         rules.putLabels();
         output();
-        job.put("", JobTree.text(submission.directory()), "workdir");
+        job.put("", JobTree.text(PathText.escaped(submission.directory())), "workdir");
         all.option("chdir")
                 .ifPresent(option ->
                         all.put(
                                 option,
-                                JobTree.text(below(submission.directory(), option.value())),
+                                JobTree.text(
+                                        below(
+                                                PathText.escaped(submission.directory()),
+                                                path(option, Map.of()))),
                                 "workdir"));
         environment();
 
@@ -315,15 +320,25 @@ public final class SlurmScript {
         String usual =
                 all.has("array") ? submission.output().replace("%j", "%A_%a") : submission.output();
         String file =
-                given.map(GivenOption::value).orElse(usual).replaceFirst("(?i)^none$", "/dev/null");
-        String errors = all.text("error").orElse("").replaceFirst("(?i)^none$", "/dev/null");
+                given.map(option -> path(option, PathFields.IN_OUTPUT))
+                        .orElse(usual)
+                        .replaceFirst("(?i)^none$", "/dev/null");
+        String errors =
+                all.option("error")
+                        .map(option -> path(option, PathFields.IN_OUTPUT))
+                        .orElse("")
+                        .replaceFirst("(?i)^none$", "/dev/null");
         boolean apart = !errors.isEmpty() && !errors.equals(file);
         if (apart) {
             GivenOption error = all.option("error").orElseThrow();
             if (!errors.matches("\\P{Cntrl}{1,4096}")) {
                 all.wrong(error, "a name of one line and at most 4096 characters");
             }
-            all.put(error, JobTree.text(errors), "env", OptionVariables.ERROR_FILE);
+            all.put(
+                    error,
+                    JobTree.text(errors.replace("$$", "$")),
+                    "env",
+                    OptionVariables.ERROR_FILE);
             file = file.isEmpty() ? "/dev/null" : file;
         } else if (file.isEmpty() || file.equals("/dev/null")) {
             return;
@@ -334,6 +349,19 @@ public final class SlurmScript {
             all.job().put(origin, JobTree.truth(true), "output", "append");
         } else {
             all.job().put(origin, JobTree.text(file), "output");
+        }
+    }
+
+    /// No shell reads a `#SBATCH` line, so its `~` and variables are replaced here.
+    private String path(GivenOption option, Map<String, String> fields) {
+        Map<String, String> variables = submission.environment();
+        String path =
+                PathText.expanded(option.value(), variables.getOrDefault("HOME", ""), variables);
+        try {
+            return PathText.escaped(PathText.plain(path, fields));
+        } catch (IllegalArgumentException unset) {
+            all.wrong(option, "a path whose ~ and variables have values where you submit");
+            return "";
         }
     }
 
@@ -420,6 +448,7 @@ public final class SlurmScript {
         AtomicLong someJob = new AtomicLong(Long.MAX_VALUE / 2);
         JobFile.Defaults defaults =
                 new JobFile.Defaults(submission.now(), "unknown")
+                        .withZone(() -> Optional.of(submission.zone().get()))
                         .withJobs(_ -> OptionalLong.of(someJob.getAndIncrement()));
         if (JobFile.parse(file, defaults) instanceof JobFile.Refused refused) {
             for (FileProblem problem : refused.problems()) {

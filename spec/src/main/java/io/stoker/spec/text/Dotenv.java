@@ -5,23 +5,22 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Reads a `.env` file, in the syntax that Docker Compose and python-dotenv share. Errors quote no
-/// value, because it may be a secret.
+/// Reads a `.env` file as Docker Compose does, but refuses a variable that is not set. Errors quote
+/// no value, because it may be a secret.
 public final class Dotenv {
-    private static final int MAX_CHARS = 1 << 20;
+
     private static final Pattern SKIPPED = Pattern.compile("(?:[\\s\\h]++|#[^\n]*+)*+");
     private static final Pattern NAME =
-            Pattern.compile("(?:export\\h++)?([A-Za-z_]\\w*+)\\h*+(=)?");
+            Pattern.compile("(?:export\\h++)?([A-Za-z_]\\w*+)\\h*+([=:])?");
     private static final Pattern OPENING_QUOTE = Pattern.compile("\\h*+([\"'])");
-    private static final Pattern SINGLE_QUOTED = Pattern.compile("([^']*+)'");
+    private static final Pattern SINGLE_QUOTED = Pattern.compile("(?s)((?:[^'\\\\]++|\\\\.)*+)'");
     private static final Pattern DOUBLE_QUOTED = Pattern.compile("(?s)((?:[^\"\\\\]++|\\\\.)*+)\"");
     private static final Pattern UNQUOTED =
             Pattern.compile("(?:\\h++(?!#))?((?:[^\\h\n]++|\\h++(?=[^#\n]))*+)");
     private static final Pattern LINE_END = Pattern.compile("\\h*+(?:#[^\n]*+)?(?:\n|\\z)");
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(\\w++)(?::-([^{}]*+))?}");
-    private static final Pattern REFERENCE_OR_ESCAPE =
-            Pattern.compile(REFERENCE + "|\\\\[nrt\"$\\\\]");
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(0[0-3][0-7]{2}|.)");
 
     private final String text;
     private final Map<String, String> environment;
@@ -29,7 +28,7 @@ public final class Dotenv {
     private final Matcher token;
     private int position;
     private int entryStart;
-    private int expandedChars;
+    private final Interpolation references = new Interpolation(this::valueOf);
 
     private Dotenv(String text, Map<String, String> environment) {
         this.text = text.replaceAll("\r\n?", "\n");
@@ -39,7 +38,7 @@ public final class Dotenv {
 
     /// {@return the variables of a file; the last value of a name counts}
     ///
-    /// @param environment for `${NAME}`, and for a line that holds only a name
+    /// @param environment for `$NAME`, and for a line that holds only a name
     /// @throws IllegalArgumentException with the line and what is wrong in it
     public static Map<String, String> read(String text, Map<String, String> environment) {
         Dotenv file = new Dotenv(text, environment);
@@ -69,39 +68,44 @@ public final class Dotenv {
             if (token.group(1).matches("[“‘„].*[”’“]")) {
                 throw wrong(name + ": expected straight quotes, found typographic ones");
             }
-            return expand(REFERENCE, token.group(1));
+            return expand(name, token.group(1));
         }
         boolean literal = token.group(1).equals("'");
         if (!take(literal ? SINGLE_QUOTED : DOUBLE_QUOTED)) {
             throw wrong(name + ": expected a closing quote, found the end of the file");
         }
-        return literal ? token.group(1) : expand(REFERENCE_OR_ESCAPE, token.group(1));
+        return literal
+                ? token.group(1).replace("\\'", "'")
+                : expand(
+                        name,
+                        ESCAPE.matcher(token.group(1))
+                                .replaceAll(found -> Matcher.quoteReplacement(unescaped(found))));
     }
 
-    private String expand(Pattern pattern, String value) {
-        return pattern.matcher(value)
-                .replaceAll(found -> Matcher.quoteReplacement(replacement(found)));
+    private static String unescaped(MatchResult escape) {
+        return switch (escape.group(1)) {
+            case "$" -> "$$";
+            case "a" -> "\007";
+            case "v" -> "\013";
+            case "b", "f", "n", "r", "t", "\"", "\\" -> escape.group().translateEscapes();
+            case String octal when octal.length() == 4 ->
+                    Character.toString(Integer.parseInt(octal, 8));
+            default -> escape.group();
+        };
     }
 
-    private String replacement(MatchResult found) {
-        String name = found.group(1);
-        if (name == null) {
-            return found.group().equals("\\$") ? "$" : found.group().translateEscapes();
-        }
-        String value = variables.getOrDefault(name, environment.get(name));
-        if (found.group(2) != null && (value == null || value.isEmpty())) {
-            return found.group(2);
-        }
-        if (value == null) {
+    private String expand(String name, String value) {
+        try {
+            return references.apply(value);
+        } catch (IllegalArgumentException refused) {
             throw wrong(
-                    "${%s} is not set; set it, or keep the text with single quotes"
-                            .formatted(name));
+                    "%s: %s, or keep the text with single quotes"
+                            .formatted(name, refused.getMessage()));
         }
-        expandedChars += value.length();
-        if (expandedChars > MAX_CHARS) {
-            throw wrong("expected references to at most 1 MiB of text, found more");
-        }
-        return value;
+    }
+
+    private @Nullable String valueOf(String name) {
+        return variables.getOrDefault(name, environment.get(name));
     }
 
     private boolean take(Pattern pattern) {

@@ -8,6 +8,7 @@ import io.stoker.model.queue.QueueAdmission;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.sbatch.AskedGpus;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,8 @@ class GpuNamesTest {
                         () -> Stream.of(cluster),
                         _ -> JobSpec.DEFAULT_QUEUE,
                         _ -> QueueAdmission.OPEN,
-                        Stream::empty);
+                        Stream::empty,
+                        Optional::empty);
         var job =
                 (JobFile.Accepted)
                         JobFile.parse("{run: x, gpus: '" + name + ":1'}", Format.YAML, defaults);

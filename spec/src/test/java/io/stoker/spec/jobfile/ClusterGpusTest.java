@@ -10,6 +10,7 @@ import io.stoker.model.capacity.MigDevice;
 import io.stoker.model.queue.QueueAdmission;
 import io.stoker.spec.document.Format;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,8 @@ class ClusterGpusTest {
                         () -> Stream.of(cluster),
                         _ -> JobSpec.DEFAULT_QUEUE,
                         _ -> QueueAdmission.OPEN,
-                        Stream::empty);
+                        Stream::empty,
+                        Optional::empty);
         return ((JobFile.Accepted)
                         JobFile.parse("{run: x, gpus: " + gpus + "}", Format.YAML, defaults))
                 .spec()

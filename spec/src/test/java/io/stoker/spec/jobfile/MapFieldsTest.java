@@ -22,6 +22,7 @@ class MapFieldsTest {
                                 parse(
                                         """
                                         workers: 4
+                                        workdir: /shared
                                         run: ./classify "$STOKER_ITEM" > "$STOKER_OUTPUT"
                                         map: {inputs: images.txt, output: "results/{number}.json"}
                                         """))

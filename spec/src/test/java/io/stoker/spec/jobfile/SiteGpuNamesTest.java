@@ -9,6 +9,7 @@ import io.stoker.model.queue.QueueAdmission;
 import io.stoker.spec.document.Format;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -36,7 +37,8 @@ class SiteGpuNamesTest {
                         Stream::empty,
                         _ -> JobSpec.DEFAULT_QUEUE,
                         _ -> QueueAdmission.OPEN,
-                        nodes::stream);
+                        nodes::stream,
+                        Optional::empty);
         JobSpec job =
                 ((JobFile.Accepted)
                                 JobFile.parse(

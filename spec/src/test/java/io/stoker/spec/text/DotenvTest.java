@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DotenvTest {
@@ -52,7 +53,11 @@ class DotenvTest {
     @ValueSource(
             strings = {
                 "hidden",
-                "B: hidden",
+                "B=pa$hidden",
+                "B=${hidden",
+                "B=${A/hidden}",
+                "B=${C:?hidden}",
+                "B=\"$C hidden\"",
                 "1B=hidden",
                 "B=\"hidden",
                 "B='a'hidden",
@@ -71,5 +76,27 @@ class DotenvTest {
                 .hasSize(100_000);
         assertThatThrownBy(() -> Dotenv.read("A=a\n" + "A=${A}${A}\n".repeat(40), Map.of()))
                 .hasMessageContaining("1 MiB");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    A=$SET/x:$SET          | s/x:s
+                    A="$SET \\$SET $$SET"  | s $SET $SET
+                    A='$SET it\\'s'        | $SET it's
+                    A=5$ $1 $(date)        | 5$ $1 $(date)
+                    A: ${NONE-d}${EMPTY-d} | d
+                    A=${EMPTY:-${NONE:-$SET}}x | sx
+                    A=${SET:-$NONE}        | s
+                    A=${SET:+a}${EMPTY:+b}${EMPTY+c}${NONE+d} | ac
+                    A=${SET:?set it}${EMPTY?} | s
+                    A=${NONE:-{"a":1}}     | {"a":1}
+                    A="\\0101\\d"          | A\\d
+                    """)
+    void replacesAsDockerComposeDoes(String line, String value) {
+        assertThat(Dotenv.read(line, Map.of("SET", "s", "EMPTY", ""))).containsEntry("A", value);
     }
 }

@@ -85,7 +85,7 @@ public final class ReservationVerb {
                     Options.text(
                             spec,
                             "ZONE",
-                            "Time zone of the cron schedule (default: UTC).",
+                            "Time zone of the cron schedule (default: this machine's).",
                             "--zone");
                     Options.text(
                             spec,

@@ -14,6 +14,7 @@ import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.text.PathText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The keys of a job file that mean something on the submitter's machine: `upload`, and a relative
 /// `workdir`. Both begin at the directory of the submission.
@@ -64,7 +66,7 @@ public final class LocalFiles {
     /// {@return a job, schedule, service or workflow as the server takes it} Malformed files are
     /// left to the server, whose messages name their lines.
     public String resolve(String file) {
-        if (!file.contains("upload") && !file.contains("workdir")) {
+        if (Stream.of("upload", "workdir", "~", "$").noneMatch(file::contains)) {
             return file;
         }
         try {
@@ -125,13 +127,14 @@ public final class LocalFiles {
 
     /// {@return the `workdir` as written, where it also names a folder of a new worker}
     private Optional<Json> job(Map<String, Json> job, Json file) {
+        new JobPaths(session).expand(job);
         job.computeIfPresent(
                 "workdir",
                 (_, path) ->
                         path instanceof Json.Str
                                 ? Json.of(session.withSlashes(path.text()))
                                 : path);
-        Optional<String> upload = text(job, "upload");
+        Optional<String> upload = text(job, "upload").map(path -> JobPaths.local("upload", path));
         if (upload.isPresent()) {
             if (JobFiles.id(upload.get()).isEmpty()) {
                 List<String> what = List.of(upload.get(), text(job, "user").orElse(session.user()));
@@ -161,9 +164,14 @@ public final class LocalFiles {
             }
             return Optional.empty();
         }
-        Optional<String> relative = text(job, "workdir").filter(path -> !path.startsWith("/"));
-        relative.ifPresent(
-                path -> job.put("workdir", Json.of(NodePaths.of(session.path(path).normalize()))));
+        Optional<String> relative =
+                text(job, "workdir")
+                        .filter(path -> !path.startsWith("/"))
+                        .map(path -> JobPaths.local("workdir", path));
+        relative.ifPresent(path ->
+                job.put(
+                        "workdir",
+                        Json.of(PathText.escaped(NodePaths.of(session.path(path).normalize())))));
         return relative.filter(path ->
                         NodePaths.of(
                                         session.workingDirectory()

@@ -24,6 +24,7 @@ import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.sbatch.PassedOn;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.text.PathText;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
@@ -179,7 +180,10 @@ public record JobRequest(
     }
 
     private static void allowOwnDirectory(Map<String, Json> file, Session session) {
-        file.replace("workdir", Json.of(NodePaths.of(session.workingDirectory())), Json.of("."));
+        file.replace(
+                "workdir",
+                Json.of(PathText.escaped(NodePaths.of(session.workingDirectory()))),
+                Json.of("."));
     }
 
     /// {@return the job of a batch script, with the flags applied}
@@ -187,7 +191,8 @@ public record JobRequest(
             SlurmScript.Job script, String name, Arguments arguments, Session session) {
         Map<String, Json> file = new LinkedHashMap<>(TreeJson.of(script.file()).fields());
         if (arguments.has("--upload") || file.containsKey("upload")) {
-            file.remove("workdir", Json.of(NodePaths.of(session.workingDirectory())));
+            file.remove(
+                    "workdir", Json.of(PathText.escaped(NodePaths.of(session.workingDirectory()))));
         } else {
             allowOwnDirectory(file, session);
         }
@@ -442,10 +447,15 @@ public record JobRequest(
                                 "workdir",
                                 Json.of(
                                         arguments.has("--upload")
+                                                        || dir.startsWith("~")
+                                                        || dir.contains("$")
                                                         || NodePaths.isWindows(
                                                                 session.workingDirectory())
                                                 ? dir
-                                                : session.path(dir).normalize().toString())));
+                                                : PathText.escaped(
+                                                        session.path(dir)
+                                                                .normalize()
+                                                                .toString()))));
         text(arguments, "--upload", flags, "upload");
         time(arguments, flags);
         arguments.text("--export").ifPresent(names -> flags.put("env", exported(names, session)));

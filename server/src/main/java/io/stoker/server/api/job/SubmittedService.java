@@ -48,6 +48,6 @@ record SubmittedService(Request request, Views views, long now) {
     }
 
     private ServiceSpec read(Tree body, String user) {
-        return RightSizing.applied(views, Bodies.service(body, user, now, views));
+        return RightSizing.applied(views, Bodies.service(body, request, user, now, views));
     }
 }

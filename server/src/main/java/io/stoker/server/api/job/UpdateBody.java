@@ -5,6 +5,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.queue.QueueAdmission;
 import io.stoker.server.http.QueueChoice;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.jobfile.JobFile;
@@ -26,6 +27,7 @@ final class UpdateBody {
                         "time",
                         "a duration of up to 3650d such as 8h, +30m for a job that has a limit, or none",
                         text -> limitMillis(text, job.spec().time().limitMillis()));
+        BareNumbers.requireTimeUnit(fields, "time");
         OptionalInt priority =
                 fields.has("priority")
                         ? OptionalInt.of(JobFile.priority(fields, "priority"))

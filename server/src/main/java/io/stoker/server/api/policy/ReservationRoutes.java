@@ -31,6 +31,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.jobfile.ReservationFields;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -139,7 +140,14 @@ public final class ReservationRoutes implements ResourceApi {
 
     private Reply create(Request request) {
         ReservationFields.Read read =
-                Bodies.fields(request, fields -> ReservationFields.read(fields, controller.now()))
+                Bodies.fields(
+                                request,
+                                fields ->
+                                        ReservationFields.read(
+                                                fields,
+                                                new SubmitterClock(
+                                                        controller.now(),
+                                                        () -> Bodies.zone(request))))
                         .orElseThrow(() ->
                                 new IllegalStateException("a body without problems was not read"));
         String name = read.spec().name();

@@ -77,6 +77,7 @@ final class Relay implements Filter, AutoCloseable {
                     "if-match",
                     "if-none-match",
                     "last-event-id",
+                    "stoker-time-zone",
                     CONSISTENT,
                     WaitHeaders.MILLIS,
                     WaitHeaders.FOR,

@@ -1,0 +1,131 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.dist.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TimeZone;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Paths, variables and times reach a real worker as their author has meant them.
+class WrittenValuesIT {
+    private static Path folder;
+    private static LiveProcess cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws Exception {
+        folder = temporary;
+        cluster = LiveProcess.start("up", folder, "--data-dir", "" + folder.resolve("data"));
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        cluster.stop();
+    }
+
+    private static Shell.Ran submit(String name, String text, String option) throws IOException {
+        Files.writeString(folder.resolve(name), text);
+        return cluster.shell()
+                .set("HOME", folder.toString())
+                .set("RUN", "a$b")
+                .run("submit", option, name);
+    }
+
+    private static Shell.Ran follow(String job) throws IOException {
+        return submit("job.yaml", "retries: 0\n" + job, "--follow");
+    }
+
+    @Test
+    void valuesMayBeginWithStokersVariables() throws IOException {
+        Shell.Ran ran =
+                follow(
+                        """
+                        env: {TO: $STOKER_OUTPUT_DIR/m, PATH: '${STOKER_SETUP_DIR}/x:/usr/bin:/bin', A: $HOME, B: a$STOKER_RANK}
+                        setup: mkdir "$STOKER_SETUP_DIR/x" && cp /bin/echo "$STOKER_SETUP_DIR/x/say"
+                        run: [sh, -c, '[ "$TO" = "$STOKER_OUTPUT_DIR/m" ] && say "$0 $1 $A $B"', '${STOKER_RANK}th', $$]
+                        """);
+
+        assertThat(ran.out()).as(ran.err()).contains("0th $$ $HOME a$STOKER_RANK");
+    }
+
+    @Test
+    void aVariableThatTheWorkerLacksFailsTheJob() throws IOException {
+        for (String job :
+                List.of(
+                        "run: [echo, $STOKER_INPUT_DIR]",
+                        "run: [echo, $RANK]\nranksPerWorker: 2")) {
+            Shell.Ran ran = follow(job);
+
+            assertThat(ran.code()).isNotZero();
+            assertThat(ran.out() + ran.err()).contains("run: this worker has no $");
+        }
+    }
+
+    @Test
+    void pathsGetTheSubmittersHomeAndVariables() throws IOException {
+        Path work = Files.createDirectory(folder.resolve("a$b"));
+        Files.writeString(work.resolve("list"), "it's one\n");
+
+        Shell.Ran ran =
+                follow(
+                        """
+                        workdir: ~/$RUN
+                        output: ~/$RUN/log
+                        map: {inputs: ~/$RUN/list, output: '${HOME}/results'}
+                        run: [sh, -c, 'pwd; echo "$0" > "$1"', $STOKER_ITEM, $STOKER_OUTPUT]
+                        """);
+
+        assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
+        assertThat(folder.resolve("results/1")).hasContent("it's one");
+        assertThat(work.resolve("log")).content().contains(work.toString());
+        assertThat(follow("run: 'true'\nworkdir: $NOT_SET/x").err())
+                .contains("workdir: $NOT_SET has no value");
+    }
+
+    @Test
+    void soDoThoseOfABatchScript() throws IOException {
+        String script =
+                "#!/bin/sh\n#SBATCH -o ~/logs/$RUN.$SLURM_JOB_NAME -e %s/logs/err -J n\necho hi\n";
+
+        Shell.Ran ran = submit("a.sh", script.formatted("$HOME"), "--follow");
+
+        assertThat(folder.resolve("logs/a$b.n")).as(ran.err()).content().contains("hi");
+        assertThat(folder.resolve("logs/err")).exists();
+        assertThat(submit("a.sh", script.formatted("$NOT_SET"), "--follow").err())
+                .contains("$NOT_SET/logs/err");
+    }
+
+    @Test
+    void theClientNamesItsZone() throws IOException {
+        TimeZone before = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Tokyo"));
+        try {
+            String id =
+                    submit("late.yaml", "run: 'true'\nbegin: 2090-01-01 18:00", "--parsable")
+                            .out()
+                            .strip();
+
+            assertThat(cluster.shell().run("job", id, "-o", "json").out())
+                    .contains("2090-01-01T09:00:00");
+        } finally {
+            TimeZone.setDefault(before);
+        }
+    }
+
+    @Test
+    void aSmallLimitNeedsAUnit() {
+        Shell shell = cluster.shell();
+        String id = shell.run("submit", "--parsable", "--begin", "+1h", "--", "true").out().strip();
+
+        assertThat(shell.run("run", "--time", "30", "--", "true").err()).contains("30m");
+        assertThat(shell.run("update", id, "--time", "30").err()).contains("30m");
+        assertThat(shell.run("queue", "set", "q", "--memory-per-gpu", "32").err())
+                .contains("32GiB");
+    }
+}
