@@ -121,6 +121,34 @@ class WebSocketsTest {
         assertThat(received).hasValue(bytes);
     }
 
+    @Test
+    void aReplicaThatStillAnswersGetsAllBytesOfACallerWhoLeft() throws Exception {
+        var received = new AtomicInteger();
+        var left = new CompletableFuture<Boolean>();
+        ScriptedReplica replica =
+                rig.replica(request -> {
+                    request.write(SWITCH);
+                    left.join();
+                    InputStream in = request.socket().getInputStream();
+                    byte[] small = new byte[64];
+                    for (int count; (count = in.read(small)) >= 0; ) {
+                        received.addAndGet(count);
+                        request.write("ok");
+                    }
+                });
+        rig.serve("voice", replica);
+        try (Socket socket = open("/s/voice/ws")) {
+            read(socket, "\r\n\r\n");
+            socket.getOutputStream().write(new byte[200_000]);
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            left.complete(true);
+        }
+
+        replica.seen.take().closed().get();
+        assertThat(received).hasValue(200_000);
+    }
+
     /// Without backpressure the bytes would flow for ever, and it would never be idle.
     @Test
     void aCallerWhoDoesNotReadStopsTheReplica() throws Exception {

@@ -13,7 +13,9 @@ public record UsageReport(
         String kind,
         @Doc("rounded down to a full hour; null for the start of the history") @Timestamp
                 @Nullable String since,
-        @Doc("rounded up to a full hour") @Timestamp String until,
+        @Doc("rounded down to a full hour; by default the end of the present one") @Timestamp
+                String until,
+        @Doc("whether that is another period than was asked for") boolean rounded,
         @Doc("the time zone in which days and months begin") String zone,
         List<Item> items,
         Item total,

@@ -193,13 +193,12 @@ class ImportTest {
                 ran,
                 """
                 # approximated:
-                #   line 12  spec.completions                        `workers`: they start together, or none does
+                #   line 12  spec.completions                `workers`: they start together, or none does
                 # ignored:
-                #   line 5   without effect here                     spec.template.spec.restartPolicy, spec.template.spec.containers[0].name
+                #   line 5   without effect here             spec.template.spec.restartPolicy, spec.template.spec.containers[0].name
                 # left out:
-                #   line 1   ConfigMap of v1                         this kind is not imported
-                #   line 23  spec.template.spec.tolerations          it is not imported
-                #   line 26  spec.template.spec.containers[0].image  workers run in the environment of their nodes, unless you add `image`
+                #   line 1   ConfigMap of v1                 this kind is not imported
+                #   line 23  spec.template.spec.tolerations  it is not imported
                 name: train
                 queue: research
                 labels:
@@ -210,6 +209,7 @@ class ImportTest {
                   limit: "3600s"
                 topology:
                   required: rack
+                image: pytorch/pytorch
                 gpus: "H100:8"
                 memory: "64Gi"
                 cpus: "500m"
@@ -333,8 +333,6 @@ class ImportTest {
                 #   line 17  roles[0].port_map    the program keeps its number, which `stoker port-forward JOB NUMBER` reaches; `ports` lets the node choose one
                 # ignored:
                 #   line 2   without effect here  roles[0].name
-                # left out:
-                #   line 11  roles[0].image       workers run in the environment of their nodes, unless you add `image`
                 name: train
                 workers: 2
                 gpus: 4

@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 
 /// Usage between two times, in groups.
 ///
-/// @param zone in which days and months begin; an hour of UTC counts where it begins
+/// @param zone in which days and months begin; an hour of UTC counts where it ends
 public record UsageQuery(
         List<Group> by,
         long sinceAt,
@@ -38,7 +38,8 @@ public record UsageQuery(
         MONTH
     }
 
-    /// @param sinceAt the start of the time that was summed, which is rounded outwards
+    /// @param sinceAt the start of the time that was summed; both ends are rounded down, so that
+    ///   adjacent periods add up
     /// @param rows by the names of their groups, in the order of [UsageQuery#by]
     public record Report(
             long sinceAt, long untilAt, Map<List<String>, Usage> rows, List<Gap> gaps) {}
@@ -49,7 +50,7 @@ public record UsageQuery(
     Report run(Connection connection, UsageSums open, long hoursFrom, List<String> queues)
             throws SQLException {
         long from = (sinceAt < hoursFrom ? Span.DAY : Span.HOUR).floor(sinceAt);
-        long until = (untilAt < hoursFrom ? Span.DAY : Span.HOUR).ceiling(untilAt);
+        long until = Math.max(from, (untilAt < hoursFrom ? Span.DAY : Span.HOUR).floor(untilAt));
         Map<List<String>, Usage> rows = new HashMap<>();
         BiConsumer<UsageSums.Key, Usage> sums =
                 (key, usage) -> {
@@ -174,13 +175,14 @@ public record UsageQuery(
         ZonedDateTime start =
                 Instant.ofEpochMilli(key.startAt())
                         .atZone(key.startAt() < hoursFrom ? ZoneOffset.UTC : zone);
+        ZonedDateTime end = start.plusMinutes(59);
         return switch (group) {
             case USER -> key.user();
             case QUEUE -> key.queue();
             case GPU_TYPE -> key.gpuType();
             case HOUR -> DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(start);
-            case DAY -> start.toLocalDate().toString();
-            case MONTH -> YearMonth.from(start).toString();
+            case DAY -> end.toLocalDate().toString();
+            case MONTH -> YearMonth.from(end).toString();
         };
     }
 }

@@ -32,6 +32,11 @@ public record TimeRange(OptionalLong since, OptionalLong until, ZoneId zone) {
         return until.orElse(Long.MAX_VALUE);
     }
 
+    /// {@return whether a report of this period covers other past time than was asked for}
+    public boolean isRounded(long fromAt, long toAt, long now) {
+        return sinceAt() != fromAt || Math.min(untilAt(), now) != Math.min(toAt, now);
+    }
+
     private static ZoneId zone(String text) {
         try {
             return ZoneId.of(text);

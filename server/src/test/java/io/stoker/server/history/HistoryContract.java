@@ -245,7 +245,7 @@ abstract class HistoryContract {
                                             new UsageQuery(
                                                     List.of(Group.QUEUE),
                                                     0,
-                                                    replica.state.lastAt(),
+                                                    replica.state.lastAt() + 3_600_000,
                                                     ZoneOffset.UTC,
                                                     Optional.empty(),
                                                     Optional.empty()))

@@ -77,7 +77,7 @@ final class Replica implements AutoCloseable {
                         new UsageQuery(
                                 List.of(by),
                                 0,
-                                state.lastAt() + 1,
+                                state.lastAt() + 3_600_000,
                                 ZoneOffset.UTC,
                                 Optional.empty(),
                                 Optional.empty()));

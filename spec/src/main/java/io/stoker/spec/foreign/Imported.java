@@ -12,7 +12,15 @@ public record Imported(Json file, List<Note> notes) {
 
     /// Keys that ask something of the cluster, without which the job may still run.
     public static final List<String> OPTIONAL_KEYS =
-            List.of("nodeSelector", "onePerNode", "ports", "requests", "scratch", "upload");
+            List.of(
+                    "image",
+                    "mounts",
+                    "nodeSelector",
+                    "onePerNode",
+                    "ports",
+                    "requests",
+                    "scratch",
+                    "upload");
 
     /// {@return the file without these keys, also in its roles and jobs} The folder of `upload`
     /// becomes the `workdir`.

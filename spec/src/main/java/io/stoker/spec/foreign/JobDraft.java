@@ -98,6 +98,10 @@ final class JobDraft {
         }
     }
 
+    Json get(String key) {
+        return keys.getOrDefault(key, Json.NULL);
+    }
+
     boolean has(String key) {
         return keys.containsKey(key);
     }

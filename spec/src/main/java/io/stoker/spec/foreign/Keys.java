@@ -216,6 +216,21 @@ final class Keys {
         dropped.add(key);
     }
 
+    /// The same for a key without which the job would do something else, so the import fails.
+    void missing(String key, String instead) {
+        if (entries.get(key) instanceof Tree.Entry entry) {
+            known.add(key);
+            notes.add(
+                    new Note(
+                            Fate.REFUSED,
+                            "line " + entry.keyMark().line(),
+                            path + key,
+                            instead,
+                            true));
+        }
+        dropped.add(key);
+    }
+
     /// Notes that this whole map has no place in the job file.
     void leftOut(String instead) {
         notes.add(

@@ -1,16 +1,13 @@
 package io.stoker.spec.foreign;
 
-import io.stoker.model.feature.BindMount;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.text.ShellText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,8 +17,6 @@ import java.util.regex.Pattern;
 /// @param directory where the command starts
 record PodTemplate(JobDraft needs, PodCommand command, Optional<String> directory) {
     private static final String MIG = "nvidia.com/mig-";
-    static final String HOST =
-            "workers run in the environment of their nodes, unless you add `image`";
     private static final Pattern DECIMAL_SIZE = Pattern.compile("(.*[\\d.])([kMGTP]?)");
     private static final Pattern LABEL_FIELD =
             Pattern.compile("metadata\\.(?:labels|annotations)\\['(.+)']");
@@ -81,16 +76,14 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
 
     private static PodTemplate container(Keys container, JobDraft needs, PodCommand command) {
         container.each("env").forEach(variable -> variable(variable, command));
-        container.leftOut("envFrom", "set its variables in `env` or `secrets`");
+        container.missing("envFrom", "set its variables in `env` or `secrets`");
         if (container.text("command").filter(line -> line.contains(" ")).isPresent()) {
             throw container.wrong("command", "a list of words such as [python, train.py]");
         }
         List<String> program = container.texts("command");
         List<String> arguments = container.texts("args");
-        if (program.isEmpty()) {
-            container.leftOut("image", "write in `run` what the image's own entry point does");
-        } else {
-            container.leftOut("image", HOST);
+        if (program.isEmpty() && arguments.isEmpty() && container.has("image")) {
+            container.toDo("image", "write in `run` what the image's own entry point does");
         }
         if (program.isEmpty() && !arguments.isEmpty() && arguments.getFirst().startsWith("-")) {
             container.leftOut("args", "add them to `run`: " + ShellText.line(arguments));
@@ -201,44 +194,6 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
                 .orElse(amount);
     }
 
-    /// An imported job has no `image`, and so no `mounts`.
-    static String mountAdvice(List<String> mounts) {
-        return "workers see the files of their nodes"
-                + (mounts.isEmpty()
-                        ? ""
-                        : "; with `image`, add `mounts: [%s]`"
-                                .formatted(String.join(", ", mounts)));
-    }
-
-    private static List<String> hostPaths(Keys pod, Keys container) {
-        Map<String, String> paths = new TreeMap<>();
-        for (Keys volume : pod.peekEach("volumes")) {
-            volume.at("hostPath")
-                    .text("path")
-                    .ifPresent(path -> paths.put(volume.text("name").orElse(""), path));
-        }
-        List<String> mounts = new ArrayList<>();
-        for (Keys one : container.peekEach("volumeMounts")) {
-            if (paths.get(one.text("name").orElse("")) instanceof String path) {
-                mounts.add(
-                        mount(
-                                one,
-                                path + one.text("subPath").map(sub -> "/" + sub).orElse(""),
-                                "mountPath",
-                                "readOnly"));
-            }
-        }
-        return mounts;
-    }
-
-    static String mount(Keys entry, String source, String targetKey, String readOnlyKey) {
-        return new BindMount(
-                        source,
-                        entry.text(targetKey).orElse(source),
-                        !entry.text(readOnlyKey).orElse("").equalsIgnoreCase("true"))
-                .text();
-    }
-
     private static void rest(Keys pod, Keys container, JobDraft job) {
         long grace = pod.whole("terminationGracePeriodSeconds", 0);
         if (grace > 0) {
@@ -248,10 +203,10 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
         }
         job.putLimit(pod.whole("activeDeadlineSeconds", 0));
         SchedulerLabels.putPriority(pod, "priorityClassName", job);
-        pod.leftOut("initContainers", "do it at the start of `run`");
-        pod.leftOut("volumes", "workers see the files of their nodes");
+        pod.missing("initContainers", "do it at the start of `run`");
         pod.meaningless("restartPolicy", "schedulerName", "dnsPolicy", "enableServiceLinks");
-        container.leftOut("volumeMounts", mountAdvice(hostPaths(pod, container)));
+        Containers.putImage(container, job);
+        Containers.putVolumes(pod, container, job);
         container.meaningless("name", "imagePullPolicy", "tty", "stdin");
         if (!job.has("replicas")) {
             container.approximated("ports", FixedPort.KEPT);

@@ -129,6 +129,9 @@ final class RayJob {
                     "working_dir",
                     "send a folder with `upload`, or name one that nodes see in `workdir`");
         }
+        runtime.text("image_uri")
+                .ifPresent(name -> Containers.putImage(runtime, "image_uri", name, job));
+        Containers.putImage(runtime.at("container"), job);
         runtime.leftOut("pip", "nodes must have its packages");
         runtime.leftOut("conda", "nodes must have its packages");
     }

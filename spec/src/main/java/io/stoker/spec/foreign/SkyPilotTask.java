@@ -136,9 +136,8 @@ final class SkyPilotTask {
         task.leftOut(
                 "secrets",
                 "store each with `stoker secret set NAME`, and add `secrets: {NAME: NAME}`");
-        task.leftOut(
-                "file_mounts", "workers see the files of their nodes; `upload` sends one folder");
-        task.leftOut("volumes", "workers see the files of their nodes");
+        task.missing("file_mounts", Containers.NO_VOLUMES);
+        task.missing("volumes", Containers.NO_VOLUMES);
 
         String setup = task.text("setup").orElse("");
         String run =
@@ -235,7 +234,13 @@ final class SkyPilotTask {
             resources.leftOut(place, "`nodeSelector` chooses nodes by their labels");
         }
         resources.leftOut("instance_type", "say `gpus`, `cpus` and `memory`");
-        resources.leftOut("image_id", PodTemplate.HOST);
+        String image = resources.text("image_id").orElse("");
+        if (image.startsWith("docker:")) {
+            Containers.putImage(resources, "image_id", image.substring("docker:".length()), job);
+        } else {
+            resources.missing(
+                    "image_id", "it is the disk of a virtual machine; name a container in `image`");
+        }
         resources.leftOut(
                 "disk_size",
                 "it is the size of the system disk; `scratch` reserves and limits a job's own files");

@@ -41,7 +41,7 @@ final class TorchXApp {
             Keys role = roles.getFirst();
             long replicas = role.whole("num_replicas", 1);
             job.putCount("workers", replicas, 1);
-            worker(role).forEach(job::put);
+            worker(role, job).forEach(job::put);
             long least = role.whole("min_replicas", replicas);
             if (least < replicas) {
                 job.putIn("elastic", "min", Json.of(least));
@@ -70,7 +70,7 @@ final class TorchXApp {
             Map<String, Json> keys = new LinkedHashMap<>();
             keys.put("name", Json.of(called));
             keys.put("workers", Json.of(role.whole("num_replicas", 1)));
-            keys.putAll(worker(role));
+            keys.putAll(worker(role, job));
             all.add(new Json.Obj(keys));
             run.append(ShellText.quoted(called))
                     .append(") ")
@@ -85,32 +85,30 @@ final class TorchXApp {
     }
 
     /// {@return what a role's workers need}
-    private static Map<String, Json> worker(Keys role) {
+    private static Map<String, Json> worker(Keys role, JobDraft job) {
         role.meaningless("name", "metadata");
         if (!role.text("retry_policy").orElse("").contains("APPLICATION")) {
             role.approximated(
                     "retry_policy",
                     "all workers restart; `retries.scope: worker` replaces only the failed one");
         }
-        role.leftOut("image", PodTemplate.HOST);
+        // Under the local schedulers, the image is the folder in which TorchX ran.
+        role.text("image")
+                .filter(name -> !name.startsWith("/"))
+                .ifPresent(name -> Containers.putImage(role, "image", name, job));
         role.meaningless("base_image", "workspace", "overrides");
-        if (!role.each("mounts").isEmpty()) {
-            role.leftOut(
-                    "mounts",
-                    PodTemplate.mountAdvice(
-                            role.peekEach("mounts").stream()
-                                    .filter(one -> !one.has("permissions"))
-                                    .flatMap(one ->
-                                            one
-                                                    .text("src_path")
-                                                    .map(source ->
-                                                            PodTemplate.mount(
-                                                                    one,
-                                                                    source,
-                                                                    "dst_path",
-                                                                    "read_only"))
-                                                    .stream())
-                                    .toList()));
+        for (Keys mount : role.each("mounts")) {
+            if (mount.has("src_path") && !mount.has("permissions")) {
+                Containers.putMount(
+                        mount,
+                        mount.required("src_path", "a folder"),
+                        "dst_path",
+                        "read_only",
+                        job);
+            } else {
+                mount.missing("dst_path", Containers.NO_VOLUMES);
+            }
+            mount.meaninglessRest();
         }
         if (!role.pairs("port_map").isEmpty()) {
             role.approximated("port_map", FixedPort.KEPT);

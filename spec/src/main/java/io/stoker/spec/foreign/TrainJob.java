@@ -53,6 +53,7 @@ final class TrainJob {
         spec.leftOut("runtimeRef", "what the runtime adds must be on the nodes");
         spec.leftOut("initializer", "fetch the data set and the model at the start of `run`");
         spec.meaningless("managedBy");
+        Containers.putImage(trainer, job);
         PodTemplate.ofContainer(trainer, RESOURCES, command).put(job);
     }
 

@@ -132,7 +132,9 @@ class ImportCoverageTest {
             problems.addAll(refused.problems());
         }
         assertThat(problems).isEmpty();
-        assertThat(imported.notes()).noneMatch(Note::warns);
+        assertThat(imported.notes())
+                .filteredOn(Note::warns)
+                .allMatch(note -> note.becomes().equals(Containers.NO_VOLUMES));
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.json.YamlWriter;
+import io.stoker.spec.sbatch.Note;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
 import io.stoker.testing.Slow;
@@ -162,7 +163,7 @@ class ImportMeaningTest {
     @TempDir private Path folder;
 
     @Test
-    void hostPathsAreOfferedAsMounts() {
+    void theImageAndHostPathsAreKeptAndOtherVolumesAreLeftToDo() {
         String text =
                 """
                 apiVersion: batch/v1
@@ -175,7 +176,17 @@ class ImportMeaningTest {
                       - command: [train]
                         volumeMounts: [{name: d, subPath: x, mountPath: /in, readOnly: true}, {name: e, mountPath: /e}]
                 """;
-        assertThat(read(ForeignSystem.K8S, text).toString()).contains("`mounts: [/data/x:/in:ro]`");
+        Imported imported =
+                read(
+                        ForeignSystem.K8S,
+                        text.replace("- command:", "- image: trainer\n        command:"));
+
+        assertThat(imported.file().at("image").text()).isEqualTo("trainer");
+        assertThat(imported.file().at("mounts").toString()).contains("/data/x:/in:ro");
+        assertThat(imported.notes())
+                .filteredOn(Note::warns)
+                .extracting(Note::what)
+                .containsExactly("spec.template.spec.containers[0].volumeMounts[1].name");
     }
 
     private static Imported read(ForeignSystem system, String text) {

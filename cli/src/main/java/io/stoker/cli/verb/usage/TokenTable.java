@@ -44,6 +44,10 @@ final class TokenTable {
                     reply.json(),
                     UsageVerb.rows(reply, format, TokenUsage.Item.class).values());
         }
+        if (reply.value().rounded()) {
+            session.out().flush();
+            session.say("note: " + UsageVerb.period(reply.value().since(), reply.value().until()));
+        }
         return ExitCode.OK;
     }
 

@@ -129,6 +129,9 @@ public final class UsageVerb extends NamedVerb {
 
     private static void notes(
             UsageReport report, String cluster, OutputFormat format, Session session) {
+        if (report.rounded()) {
+            session.say("note: " + cluster + period(report.since(), report.until()));
+        }
         for (UsageReport.Gap gap : report.gaps()) {
             session.say(
                     "warning: "
@@ -149,6 +152,11 @@ public final class UsageVerb extends NamedVerb {
                                             report.total().unpricedGpuHours(),
                                             report.total().knownCostDollars())));
         }
+    }
+
+    static String period(@Nullable String since, @Nullable String until) {
+        return "usage is kept in whole hours or days of UTC, so this report covers the time %suntil %s"
+                .formatted(since == null ? "" : "from " + since + " ", until);
     }
 
     private static Listing<UsageReport.Item> listing(String by, boolean forPeople) {

@@ -7,6 +7,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.stoker.api.service.TokenUsage;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.event.Event;
+import io.stoker.model.key.BudgetPeriod;
 import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.UsageLabels;
 import io.stoker.model.key.UsageRow;
@@ -18,6 +19,7 @@ import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.history.UsageQuery;
+import io.stoker.server.http.Json;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
@@ -73,7 +75,7 @@ public record TokenUsageRoutes(Controller whole) implements ResourceApi {
                                 "since",
                                 "string",
                                 "such as 2026-11, 2026-11-01 or 7d; rounded down to a day")
-                        .query("until", "string", "rounded up to a day; default now")
+                        .query("until", "string", "rounded down to a day; default now")
                         .query("zone", "string", "only UTC")
                         .query("user", "string", "only this caller")
                         .query("service", "string", "only this service")
@@ -146,8 +148,8 @@ public record TokenUsageRoutes(Controller whole) implements ResourceApi {
                             .formatted(range.zone()));
         }
         long sinceAt = UsageEntry.Account.periodOf(range.sinceAt(), now).startAt(range.sinceAt());
-        long lastAt = Math.min(range.untilAt() - 1, now);
-        long untilAt = UsageEntry.Account.periodOf(lastAt, now).endAt(lastAt);
+        long lastAt = Math.min(range.untilAt(), BudgetPeriod.DAY.endAt(now));
+        long untilAt = UsageEntry.Account.periodOf(lastAt, now).startAt(lastAt);
         Map<Owned, Long> since = new HashMap<>();
         Map<Owned, TokenCount> totals = new HashMap<>();
         List<UsageRow> rows = new ArrayList<>();
@@ -167,12 +169,21 @@ public record TokenUsageRoutes(Controller whole) implements ResourceApi {
         since.keySet()
                 .retainAll(
                         rows.stream().map(row -> owned(row.labels())).collect(Collectors.toSet()));
+        var period = new Period(sinceAt, untilAt, range.isRounded(sinceAt, untilAt, now));
         return Reply.json(
-                grouped(by, rows, totals, ReplicaCosts.of(whole.views(), since, untilAt, now)));
+                grouped(
+                        by,
+                        period,
+                        rows,
+                        totals,
+                        ReplicaCosts.of(whole.views(), since, untilAt, now)));
     }
+
+    private record Period(long sinceAt, long untilAt, boolean rounded) {}
 
     private static TokenUsage grouped(
             List<String> by,
+            Period period,
             List<UsageRow> rows,
             Map<Owned, TokenCount> totals,
             Map<Owned, Amount> costs) {
@@ -196,6 +207,9 @@ public record TokenUsageRoutes(Controller whole) implements ResourceApi {
         return new TokenUsage(
                 V1,
                 "TokenUsage",
+                Json.time(period.sinceAt()),
+                Json.time(period.untilAt()),
+                period.rounded(),
                 sums.entrySet().stream()
                         .map(one -> item(one.getValue(), by, one.getKey()))
                         .toList(),

@@ -7,6 +7,7 @@ import io.stoker.api.history.UsageReport;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.cost.Curve;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.measure.WorkerTotal;
@@ -124,7 +125,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                                     new UsageQuery(
                                             by,
                                             range.sinceAt(),
-                                            Math.min(range.untilAt(), now + 1),
+                                            Math.min(range.untilAt(), now + Curve.HOUR_MILLIS),
                                             range.zone(),
                                             asked.value("user"),
                                             asked.value("queue")),
@@ -147,6 +148,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         "UsageReport",
                         Json.time(Math.max(0, report.sinceAt())),
                         time(report.untilAt()),
+                        range.isRounded(report.sinceAt(), report.untilAt(), now),
                         range.zone().getId().equals("Z") ? "UTC" : range.zone().getId(),
                         items,
                         item(

@@ -199,6 +199,11 @@ public final class JobColumns {
         return names.containsKey(column);
     }
 
+    /// {@return whether the user chose it}
+    public boolean isGiven(JobColumn column) {
+        return given.containsKey(column.key());
+    }
+
     /// {@return its name in the header; empty for none}
     public String name(JobColumn column) {
         return names.getOrDefault(column, "");

@@ -127,7 +127,7 @@ final class JobTable {
                     "no job has a GPU; Slurm records them only if AccountingStorageTRES has gres/gpu; to count whole nodes, set gpus=none in "
                             + JobColumns.REMEDY);
         }
-        if (columns.has(GPUS) && columns.has(WORKERS)) {
+        if (columns.has(GPUS) && columns.has(WORKERS) && !columns.isGiven(GPUS)) {
             notes.add(
                     "%1$s is taken for the whole job; if it counts one worker's GPUs, set gpusPerWorker=%1$s in %2$s"
                             .formatted(columns.name(GPUS), JobColumns.REMEDY));
@@ -236,6 +236,7 @@ final class JobTable {
             gpus = (long) nodes * gpusPerNode;
         } else if (columns.has(GPUS)) {
             gpus = gpuCount(row, GPUS);
+            requireWholeJob(row, gpus);
         } else if (columns.has(GPUS_PER_WORKER)) {
             gpus =
                     gpuCount(row, GPUS_PER_WORKER)
@@ -250,6 +251,25 @@ final class JobTable {
                     "gpus: expected at most %d, found %d".formatted(JobSpec.MAX_WORKERS, gpus));
         }
         return (int) gpus;
+    }
+
+    /// Fewer GPUs than workers cannot be the total of a job.
+    private void requireWholeJob(CsvRows.Row row, long gpus) {
+        if (columns.has(WORKERS)
+                && !columns.isGiven(GPUS)
+                && details.optional(row, WORKERS, name -> row.number(name, 0, Integer.MAX_VALUE))
+                        .filter(workers -> gpus > 0 && gpus < workers)
+                        .isPresent()) {
+            throw new TraceException(
+                    "%1$s: does %2$s count a whole job or one worker? A job has %3$d beside %4$s in %5$s. Set gpusPerWorker=%2$s or gpus=%2$s in %6$s"
+                            .formatted(
+                                    file,
+                                    columns.name(GPUS),
+                                    gpus,
+                                    text(row, WORKERS),
+                                    columns.name(WORKERS),
+                                    JobColumns.REMEDY));
+        }
     }
 
     private long gpuCount(CsvRows.Row row, JobColumn column) {
