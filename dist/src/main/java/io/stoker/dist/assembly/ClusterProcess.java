@@ -24,6 +24,7 @@ import io.stoker.server.ControllerProcess;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.LocalTokens;
 import io.stoker.server.api.HttpFaces;
+import io.stoker.server.api.history.HistoryPeers;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -88,12 +89,9 @@ public final class ClusterProcess implements AutoCloseable {
         FirstPolicy.apply(plan, shell);
         AdminToken.ensureKeys(plan, shell);
         this.agentsPort = controller.agentsPort();
-        Uploads uploads =
-                parts.keep(
-                        new Uploads(
-                                plan.data().resolve("uploads"),
-                                shell,
-                                new OtherControllers(guard.toOthers())));
+        var others = new OtherControllers(guard.toOthers());
+        Uploads uploads = parts.keep(new Uploads(plan.data().resolve("uploads"), shell, others));
+        shell.history().ifPresent(history -> history.copyFrom(new HistoryPeers(shell, others)));
         controller.endpoint().serve(uploads);
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -89,6 +90,11 @@ public final class History implements AutoCloseable {
                                 builder.name("stoker-history-check")
                                         .start(new BackgroundCheck(database, started)),
                                 writing);
+    }
+
+    /// Says where a history with gaps finds a better one. Call it after [#start].
+    public void copyFrom(HistoryCopy.Source source) {
+        Objects.requireNonNull(writer).copyFrom(source);
     }
 
     public Recorder recorder() {

@@ -211,6 +211,10 @@ public final class HistoryReader {
                 .rows(connection, row -> new Gap(row.getLong(1), row.getLong(2)));
     }
 
+    public List<Gap> allGaps() {
+        return history.read(connection -> gaps(connection, 0, Long.MAX_VALUE));
+    }
+
     /// {@return the name of a node that was removed} Never asks the database.
     public Optional<String> removedNode(int id) {
         return Optional.ofNullable(history.removedNodes().get(id));

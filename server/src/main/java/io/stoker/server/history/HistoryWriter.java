@@ -1,6 +1,7 @@
 package io.stoker.server.history;
 
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.image.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -44,6 +45,11 @@ final class HistoryWriter implements Runnable {
     private volatile boolean opened;
     private volatile String failure = "";
     private volatile @Nullable Corrections corrections;
+    private volatile @Nullable HistoryCopy copy;
+
+    /// The time whose rows were made from a snapshot, which knows less than the commands.
+    private List<Gap> rebuilt = List.of();
+
     private long storedIndex;
     private long probedNanos = System.nanoTime();
     private long pruneAt;
@@ -87,6 +93,11 @@ final class HistoryWriter implements Runnable {
                     try {
                         while (!file.suspect() && file.moved().isEmpty() && !file.changed()) {
                             boolean eager = step(connection);
+                            if (copy instanceof HistoryCopy one
+                                    && one.run(connection, cluster, storedIndex, rebuilt)) {
+                                rebuilt = List.of();
+                                readStored(connection);
+                            }
                             file.written();
                             backlog.await(BATCH_MILLIS, eager);
                         }
@@ -137,14 +148,7 @@ final class HistoryWriter implements Runnable {
             if (Files.exists(config.restoreFile())) {
                 HistoryDump.restore(config.restoreFile(), connection, cluster);
             }
-            found = position(Tables.progress(connection));
-            storedIndex = found.index();
-            new Sql(
-                            "select id, name from removed_nodes order by id desc limit ?",
-                            MAX_REMOVED_NODES)
-                    .rows(connection, row -> Map.entry(row.getInt(1), row.getString(2)))
-                    .forEach(node -> removedNodes.put(node.getKey(), node.getValue()));
-            connection.commit();
+            readStored(connection);
         } catch (SQLException | IOException | RuntimeException failed) {
             Database.close(connection);
             noteFailure(failed);
@@ -155,6 +159,19 @@ final class HistoryWriter implements Runnable {
         opened = true;
         tried.complete(null);
         return connection;
+    }
+
+    private void readStored(Connection connection) throws SQLException {
+        found = position(Tables.progress(connection));
+        storedIndex = found.index();
+        new Sql("select id, name from removed_nodes order by id desc limit ?", MAX_REMOVED_NODES)
+                .rows(connection, row -> Map.entry(row.getInt(1), row.getString(2)))
+                .forEach(node -> removedNodes.put(node.getKey(), node.getValue()));
+        connection.commit();
+    }
+
+    void copyFrom(HistoryCopy.Source source) {
+        copy = config.shared() ? null : new HistoryCopy(source, config);
     }
 
     private Tables.Position position(Tables.Progress progress) throws SQLException {
@@ -288,6 +305,16 @@ final class HistoryWriter implements Runnable {
         for (Entry.At one : batch.entries()) {
             if (one.index() > stored.index()) {
                 tables.add(one.entry());
+                if (one.entry() instanceof Entry.WholeState(StateImage image)
+                        && !image.jobs().isEmpty()) {
+                    rebuilt =
+                            List.of(
+                                    new Gap(
+                                            rebuilt.isEmpty()
+                                                    ? stored.at()
+                                                    : rebuilt.getFirst().fromAt(),
+                                            image.lastAt()));
+                }
             }
             if (one.entry() instanceof Entry.NodeRemoved(int id, String name)
                     && removedNodes.size() < MAX_REMOVED_NODES) {

@@ -3,7 +3,10 @@ package io.stoker.server.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.model.image.StateImage;
+import io.stoker.server.history.UsageQuery.Group;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,6 +19,28 @@ class SqliteHistoryTest extends HistoryContract {
     @Override
     String url(String name) {
         return "";
+    }
+
+    @Test
+    void aControllerThatJoinsFromASnapshotCopiesTheHistoryAndGoesOn() throws SQLException {
+        try (Replica whole = new Replica(config("whole")).apply(JOURNAL, END / 2).written()) {
+            StateImage start = whole.state.image();
+            try (Replica joined = new Replica(config("joined"), start).written()) {
+                assertThat(joined.usage(Group.HOUR).rows())
+                        .isNotEqualTo(whole.usage(Group.HOUR).rows());
+                joined.history.copyFrom((gaps, _, file) -> {
+                    try (HistoryDump dump = whole.history.dump();
+                            OutputStream out = Files.newOutputStream(file)) {
+                        dump.write(out);
+                    }
+                    return HistoryCopy.improves(whole.history.reader().allGaps(), gaps);
+                });
+                joined.until(() ->
+                        joined.usage(Group.HOUR).rows().equals(whole.usage(Group.HOUR).rows()));
+
+                assertAgreesWithState(joined.apply(JOURNAL, END).written());
+            }
+        }
     }
 
     @Test

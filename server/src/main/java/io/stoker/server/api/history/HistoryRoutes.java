@@ -68,6 +68,21 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         .query("queue", "string", "only this queue and those below it")
                         .replies(UsageReport.class),
                 Route.get(
+                                HistoryPeers.PATH,
+                                "cluster",
+                                "With `Upgrade: stoker-tunnel`: sends the history to a controller whose own has more gaps",
+                                request -> HistoryPeers.send(request, history()))
+                        .needs(AccessRole.SUBMITTER)
+                        .from(Route.Source.SELF)
+                        .query(
+                                "gaps",
+                                "string",
+                                "those of the caller, as FROM-UNTIL in epoch milliseconds, separated by commas")
+                        .query(
+                                "index",
+                                "integer",
+                                "the command of the journal that the history must have reached"),
+                Route.get(
                                 "/api/v1/jobs/{id}/attempts",
                                 "jobs",
                                 "A job's newest 10,000 ended attempts, oldest first",
