@@ -18,7 +18,7 @@ public sealed interface Workload {
         }
     }
 
-    /// Text for `sh -c`, run inside the worker.
+    /// Shell text, run inside the worker.
     ///
     /// @param arguments what the text finds as `$1`, `$2` and so on
     record Script(String text, List<String> arguments) implements Workload {

@@ -1,13 +1,12 @@
 package io.stoker.agent.launch;
 
 import io.stoker.model.Workload;
-import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.ShellTexts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -16,9 +15,6 @@ import java.util.stream.Stream;
 /// the worker sees its image.
 public final class JobShell {
     public static final String SCRIPT = load();
-
-    /// What follows the options of `map` where its `run` is a text.
-    private static final List<String> MAPPED_TEXT = List.of("--", "/bin/sh", "-c");
 
     private JobShell() {}
 
@@ -42,12 +38,8 @@ public final class JobShell {
 
     /// {@return the same program, but for `map` with a text}
     public static List<String> command(Workload.Exec exec) {
-        int at = Collections.indexOfSubList(exec.argv(), MAPPED_TEXT);
-        if (at < 0 || !exec.argv().getFirst().equals(JobFeature.MAP_PROGRAM)) {
-            return exec.argv();
-        }
         List<String> argv = new ArrayList<>(exec.argv());
-        argv.addAll(at + MAPPED_TEXT.size(), List.of(SCRIPT, "sh", "-c"));
+        ShellTexts.mappedText(exec).ifPresent(at -> argv.addAll(at, List.of(SCRIPT, "sh", "-c")));
         return argv;
     }
 }

@@ -54,7 +54,7 @@ _list_worker() (
 # and what tools leave there: logs, locks, compilers' caches and files with random names.
 _list_temporary() (
     cd "$STOKER_TMPDIR" || exit
-    find . -xdev \( -path ./.setup -o -path './.ranks*' -o -path './.api-token*' -o -path ./rank-states -o -path ./mps \
+    find . -xdev \( -path ./.setup -o -path './.ranks*' -o -path './.stoker-text-*' -o -path './.api-token*' -o -path ./rank-states -o -path ./mps \
         -o -name '*.log' -o -name '*.lock' -o -path './hsperfdata_*' -o -path './*-compile-cache*' \
         -o -path './torchinductor_*' -o -name 'tmp.??????????' -o -name 'tmp????????' -o -name '.tmp??????' \
         -o -path './pip-*-????????' \) -prune -o -print
@@ -96,7 +96,7 @@ _changed_container() {
         -o -type f -newer "$_own/told" -print 2>/dev/null | head -n 1)" ]
 }
 
-_setup() { STOKER_SHELL_TEXT=$STOKER_SETUP_COMMAND "${0%/*}/stoker-shell" -ec '' setup </dev/null >&2; }
+_setup() { STOKER_SHELL_TEXT=$STOKER_SETUP_COMMAND "${0%/*}/stoker-shell" -c '' setup </dev/null >&2; }
 
 # A pipeline ends with 0 although the kernel has killed a part of it, and its result may be incomplete.
 _had_memory_kill() {

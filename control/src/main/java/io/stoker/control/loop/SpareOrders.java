@@ -55,7 +55,7 @@ final class SpareOrders {
                             spare.attempt().number(),
                             spare.attempt().epoch(),
                             spare.allocation(),
-                            JobFeature.forNodes(spec),
+                            JobFeature.forNodes(spec, state.featureLevel()),
                             Muster.NONE.gang());
             actions.send(new Order.WarmSpare(start, spare.holding()));
         }

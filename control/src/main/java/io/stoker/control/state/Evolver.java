@@ -83,7 +83,10 @@ public final class Evolver {
             case Event.NotificationsRemoved e -> e.ids().forEach(state.notifications::remove);
             case JobNumbersSkipped e -> state.nextJobId = e.nextJobId();
             case Event.TimelineStarted e -> state.timelines.store(state, e.timeline());
-            case Event.FeatureLevelRaised e -> state.setFeatureLevel(e.level());
+            case Event.FeatureLevelRaised e -> {
+                ShellTextMigration.levelRises(state, e.level());
+                state.setFeatureLevel(e.level());
+            }
             case Event.ReservationEvent e -> state.reservations.evolve(state, e);
             case Event.GeneratorChanged e -> state.generator = e.generator();
         }

@@ -25,6 +25,7 @@ import io.stoker.model.gang.WorkerSize;
 import io.stoker.model.gang.WorkerSplit;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.route.Adapters;
@@ -248,8 +249,13 @@ public enum JobFeature {
 
     /// {@return the job as its nodes get it: without `notify`, whose URL may be a secret, and with
     /// its own values of `matrix`}
-    public static JobSpec forNodes(JobSpec stored) {
-        JobSpec job = Matrix.expand(stored);
+    public static JobSpec forNodes(JobSpec stored, int featureLevel) {
+        // An upgraded agent may get a job before the level has risen and migrated it.
+        JobSpec job =
+                Matrix.expand(
+                        ClusterFeature.STRICT_SHELL.isOn(featureLevel)
+                                ? stored
+                                : ShellTexts.migrated(stored));
         if (!NOTIFY.usedBy(job)) {
             return job;
         }

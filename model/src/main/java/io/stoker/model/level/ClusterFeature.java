@@ -126,6 +126,7 @@ public enum ClusterFeature {
     EXCLUSIVE_GUESTS(18),
     IGNORED_MEMORY_KILLS(18, "retry rules with the action ignore"),
     NAMED_ROUTE_RETRIES(18, "services that name route.retries: 2"),
+    STRICT_SHELL(18),
     JOB_ACCOUNTS(18);
 
     private final int level;

@@ -15,7 +15,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.secret.PrivateNames;
 import io.stoker.server.secret.VariableCipher;
-import io.stoker.spec.text.BashWarnings;
+import io.stoker.spec.text.BashVariables;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -290,7 +290,10 @@ public final class AdmittedCommand {
     }
 
     private JobSpec shellText(JobSpec job) {
-        warnings.addAll(BashWarnings.of(job));
+        Optional<String> refusal = BashVariables.refusal(job);
+        if (refusal.isPresent()) {
+            throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, refusal.get()));
+        }
         return job;
     }
 

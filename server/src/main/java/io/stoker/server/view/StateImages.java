@@ -129,13 +129,22 @@ final class StateImages {
                 touchedQueues.addAll(queues.keySet());
                 touchedResources.add(e.subject());
             }
-            case Event.FeatureLevelRaised _ -> touchedQueues.addAll(queues.keySet());
+            case Event.FeatureLevelRaised _ -> touchMigrated();
             case PowerEvent _ -> touchedPower = true;
             case AccessEvent _ -> touchedAccess = true;
             case Event.ClusterEvent _ -> touchedQueues.addAll(queues.keySet());
             case Event.KeyEvent _ -> {}
             default -> touchedResources.add(event.subject());
         }
+    }
+
+    /// A new feature level may migrate what is stored.
+    private void touchMigrated() {
+        touchedQueues.addAll(queues.keySet());
+        touchedJobs.addAll(jobs.keySet());
+        resources
+                .values()
+                .forEach(kind -> kind.values().forEach(one -> touchedResources.add(one.subject())));
     }
 
     private void touchJob(Event.JobEvent event, ClusterState state) {

@@ -181,7 +181,8 @@ final class LaunchFields {
         List<String> words =
                 switch (workload) {
                     case Workload.Exec exec -> exec.argv();
-                    case Workload.Script script -> List.of(script.text().strip().split("\\s+"));
+                    case Workload.Script script ->
+                            List.of(script.text().replaceFirst("^#!.*", "").strip().split("\\s+"));
                     case Workload.Builtin _ -> List.of();
                 };
         boolean starts =

@@ -12,6 +12,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.Mark;
@@ -255,7 +256,9 @@ class JobFileTest {
         assertThat(
                         IntStream.range(0, 6)
                                 .mapToObj(place ->
-                                        JobFeature.forNodes(ArrayTask.specOf(sweep, 1, place))
+                                        JobFeature.forNodes(
+                                                        ArrayTask.specOf(sweep, 1, place),
+                                                        FeatureLevel.NEWEST)
                                                 .environment()
                                                 .toString()))
                 .containsExactly(

@@ -71,7 +71,7 @@ public final class RunVerb extends NamedVerb {
             JobRequest named =
                     JobRequest.ofCommand(
                             command.isEmpty() ? List.of("shell") : command, arguments, session);
-            JobRequest hold = named.with("run", Json.of(Interactive.HOLD));
+            JobRequest hold = named.with("run", Json.of("#!/bin/sh\n" + Interactive.HOLD));
             return attach(
                     destination(hold, arguments, session),
                     hold,
