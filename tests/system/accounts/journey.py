@@ -78,6 +78,7 @@ run: |
 
 def conda() -> None:
     job = """setup: conda env create -q -p "$STOKER_SETUP_DIR/env"
+setupKey: [environment.yml]
 run: |
   eval "$(conda shell.bash hook)"
   conda activate "$STOKER_SETUP_DIR/env"

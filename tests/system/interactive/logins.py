@@ -68,7 +68,7 @@ def administrators_get_in() -> None:
 
 
 def job_of(user: str, before: str = ":", then: str = "sleep 600 & wait", **keys: object) -> str:
-    (HOST / "job.json").write_text(json.dumps({"user": user, "run": f"{before}; echo ready; {then}", **keys}))
+    (HOST / "job.json").write_text(json.dumps({"user": user, "run": f"set +e; {before}; echo ready; {then}", **keys}))
     job = output("submit", "--parsable", str(HOST / "job.json"))
     until("the program runs", lambda: state(job) == "RUNNING" and "ready" in output("logs", job))
     return job

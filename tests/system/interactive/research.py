@@ -71,6 +71,7 @@ def setup_runs_once_for_each_user_and_content() -> None:
     setup += ' >"$STOKER_SETUP_DIR/bin/tool"; chmod +x "$STOKER_SETUP_DIR/bin/tool"'
     for image in (None, "small"):
         keys: dict[str, Any] = {"setup": setup, "run": ["tool"], "upload": "project", "image": image}
+        keys["setupKey"] = ["needs.txt"]
         for user in USERS:
             write("project/needs.txt", "torch", user)
         first = submit(**keys)
@@ -84,7 +85,7 @@ def setup_runs_once_for_each_user_and_content() -> None:
         changed = submit(**keys)
         assert result(changed).startswith("42001 jax ")
     assert show(first)["spec"]["setup"] == setup and "needs.txt" not in json.dumps(show(first, "bob"))
-    folder = result(submit(setup="true", run="echo $STOKER_SETUP_DIR"))
+    folder = result(submit(setup="true", setupKey=[], run="echo $STOKER_SETUP_DIR"))
     assert "Permission denied" in attempt(f"ls {folder}", "bob").stderr
 
 
@@ -93,6 +94,7 @@ def setup_is_taken_over_from_a_job_that_is_stopped() -> None:
     setup = 'cd "$STOKER_SETUP_DIR"; env -i PATH="$PATH" sh -c "sleep 600 &"; echo begun $(mktemp part-XXXXXX); '
     setup += 'until [ -e /tmp/go ]; do sleep 0.1; done; rm /tmp/go'
     keys: dict[str, Any] = {"setup": setup, "run": 'ls "$STOKER_SETUP_DIR"; sleep 600', "image": "small"}
+    keys["setupKey"] = []
     first = submit(**keys)
     until("the setup hangs", lambda: "begun" in log(first))
     waiting = [submit(**keys) for _ in range(3)]
@@ -111,7 +113,8 @@ def setup_is_taken_over_from_a_job_that_is_stopped() -> None:
 def setup_comes_before_the_steps_of_a_batch_job() -> None:
     setup = 'sleep 1; id -u >"$STOKER_SETUP_DIR/id"'
     for image in (None, "small"):
-        job = submit(setup=setup, run='srun cat "$STOKER_SETUP_DIR/id"', launcher="batch", workers=2, image=image)
+        run = 'srun cat "$STOKER_SETUP_DIR/id"'
+        job = submit(setup=setup, setupKey=[], run=run, launcher="batch", workers=2, image=image)
         result(job)
         assert log(job).count("42001") == 2 and log(job).count("setup: finished") == 1, log(job)
 

@@ -36,7 +36,7 @@ def a_bad_minute_restarts_no_program() -> None:
     jobs.append(submit("/bin/busybox sleep 999", "n2", image="small"))
     step = ["--parsable", "-w", "n2", "--wrap", f"srun sh -c '{ticking('step')}'"]
     jobs.append(output("ada", "compat", "slurm", "--", "sbatch", *step))
-    stubborn = f"exec 2>/dev/null; trap 'touch {HOME}/term' TERM; while :; do {ticking('unwanted')}; done"
+    stubborn = f"set +e; exec 2>/dev/null; trap 'touch {HOME}/term' TERM; while :; do {ticking('unwanted')}; done"
     unwanted = submit(stubborn, "n3", checkpoint={"grace": "10s"})
     await_state("RUNNING", *jobs)
     until("all tick", lambda: all(map(writers, (*FAULTY, "step", "unwanted"))))

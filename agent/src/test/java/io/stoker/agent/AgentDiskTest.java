@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Workers that fill the disk, and workers that run as another user with a `/tmp` of their own.
 class AgentDiskTest {
     private static final String FILL =
-            "echo filling; dd if=/dev/zero of=big bs=1M count=%d 2>/dev/null; exec sleep 1000";
+            "echo filling; dd if=/dev/zero of=big bs=1M count=%d 2>/dev/null || :; exec sleep 1000";
 
     @TempDir Path directory;
 

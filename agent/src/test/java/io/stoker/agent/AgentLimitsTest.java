@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +74,7 @@ class AgentLimitsTest {
     @Test
     void aKillForMemoryIsNamedAlsoWhenTheShellEndsWithZero() throws Exception {
         assumeTrue(agent.isolation().memory(), agent.isolation().note());
-        JobSpec piped = limited(0, 48, "tail /dev/zero | cat");
+        JobSpec piped = limited(0, 48, "#!/bin/sh\ntail /dev/zero | cat");
         Path output = directory.resolve("slurm.out");
         controller.start(1, 1, 0, piped);
         controller.start(
@@ -108,7 +109,7 @@ class AgentLimitsTest {
     @Test
     void aWorkerThatSurvivedAKillEndsForTheCauseOfItsStop() {
         assumeTrue(agent.isolation().memory(), agent.isolation().note());
-        controller.start(1, 1, 0, limited(0, 48, "tail /dev/zero; echo survived; sleep 1000"));
+        controller.start(1, 1, 0, limited(0, 48, "tail /dev/zero || :; echo survived; sleep 1000"));
         controller.awaitStarted(1, 1, 0);
         TestWaits.await().until(() -> controller.log(1, 1, 0).contains("survived"));
 
@@ -121,10 +122,13 @@ class AgentLimitsTest {
     @Test
     void aSetupThatLostAProcessIsNotCachedForOtherJobs() {
         assumeTrue(agent.isolation().memory(), agent.isolation().note());
-        String setup = "tail /dev/zero | cat >\"$STOKER_SETUP_DIR/data\"";
+        String setup = "#!/bin/sh\ntail /dev/zero | cat >\"$STOKER_SETUP_DIR/data\"";
         JobSpec job =
                 limited(0, 48, "true")
-                        .withEnvironment(new TreeMap<>(Map.of(SetupCommand.VARIABLE, setup)));
+                        .withEnvironment(new TreeMap<>(Map.of(SetupCommand.VARIABLE, setup)))
+                        .toBuilder()
+                        .setupKey(Optional.of(List.of()))
+                        .build();
 
         for (int id = 1; id <= 2; id++) {
             controller.start(id, 1, 0, job);

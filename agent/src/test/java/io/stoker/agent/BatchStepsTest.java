@@ -50,7 +50,7 @@ class BatchStepsTest {
 
     private void start(long job, String script, long gpus) {
         JobSpec spec =
-                AgentProcessTest.script(script)
+                AgentProcessTest.script("#!/bin/bash\n" + script)
                         .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1));
         controller.start(
                 FakeController.order(job, 1, 0, spec, List.of("localhost"), gpus, FreePorts.next())

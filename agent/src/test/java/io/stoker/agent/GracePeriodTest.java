@@ -186,7 +186,7 @@ class GracePeriodTest {
                 """
                 srun sh -c 'sh saver; :' &
                 until [ -e cancel ]; do sleep 0.05; done
-                kill $!; wait $!; echo returned\
+                kill $!; wait $! || echo returned\
                 """;
         start(job(run).withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1)));
 

@@ -324,7 +324,7 @@ class JobUserTest {
     void canPutNoPipeWhereItsAgentOpensFiles() {
         String text =
                 """
-                cd ..; exec 2>/dev/null
+                set +e; cd ..; exec 2>/dev/null
                 for name in notice.next gang.next disk promised stdout.log notify progress exit; do
                   rm -f $name; mkfifo $name && echo $name
                 done

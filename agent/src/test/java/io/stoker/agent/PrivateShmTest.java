@@ -128,7 +128,7 @@ class PrivateShmTest {
     void theLastWorkerRemovesTheMountFromOtherJobsToo() throws IOException {
         Path files = startWriter();
         Path gone = directory.resolve("gone");
-        String count = "grep -c %s /proc/self/mountinfo;".formatted(files);
+        String count = "grep -c %s /proc/self/mountinfo || :;".formatted(files);
         String pause = "until [ -e %s ]; do sleep 0.05; done;".formatted(gone);
         start(2, 1, job("true", count + pause + count + "true"));
         TestWaits.await().until(() -> controller.log(2, 1, 1).contains("1"));

@@ -44,6 +44,7 @@ import java.util.SortedMap;
 /// @param logs what becomes of what its workers print
 /// @param results what it leaves for others
 /// @param privateVariables further variables, whose values are encrypted
+/// @param setupKey the files on which its `setup` depends; absent where that is not cached
 @RecordBuilder
 public record JobSpec(
         String name,
@@ -78,7 +79,8 @@ public record JobSpec(
         OutputRules output,
         LogRules logs,
         ResultRules results,
-        PrivateVariables privateVariables) {
+        PrivateVariables privateVariables,
+        Optional<List<String>> setupKey) {
 
     /// Stands before the name of a variable whose value is a secret: the environment holds only the
     /// secret's name, and the node that runs the job has its value.
@@ -131,7 +133,8 @@ public record JobSpec(
                     OutputRules.NONE,
                     LogRules.DEFAULT,
                     ResultRules.NONE,
-                    PrivateVariables.NONE);
+                    PrivateVariables.NONE,
+                    Optional.empty());
 
     public JobSpec {
         name = requireText("name", name, 128);
@@ -150,6 +153,7 @@ public record JobSpec(
         reservation = reservation.map(one -> requireText("reservation", one, 128));
         roles = List.copyOf(roles);
         inputs = List.copyOf(inputs);
+        setupKey = setupKey.map(List::copyOf);
         if (!roles.isEmpty()) {
             worker = Role.largest(roles);
             Role.requireNames(roles);

@@ -41,6 +41,9 @@ final class JobSeries {
             if (message.hasReservation()) {
                 spec.reservation(Optional.of(message.getReservation()));
             }
+            if (message.hasSetupKey()) {
+                spec.setupKey(Optional.of(message.getSetupKey().getFilesList()));
+            }
             if (message.getPrivateVariablesCount() > 0) {
                 spec.privateVariables(
                         same(message.getPrivateVariablesList(), before.getPrivateVariablesList())

@@ -73,6 +73,7 @@ public final class WordsCodec {
         spec.workingDirectory().ifPresent(message::setWorkingDirectory);
         spec.externalId().ifPresent(message::setExternalId);
         spec.reservation().ifPresent(message::setReservation);
+        spec.setupKey().ifPresent(files -> message.getSetupKeyBuilder().addAllFiles(files));
         RulesCodec.encode(spec, message);
         return message.build();
     }

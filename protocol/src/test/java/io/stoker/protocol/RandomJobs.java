@@ -135,6 +135,9 @@ abstract class RandomJobs extends RandomValues {
             List<String> promised = list(3, () -> "out/" + draws.below(9) + "-{rank}*");
             spec = spec.withResults(new ResultRules(promised, positiveLong()));
         }
+        if (draws.happens(0.2)) {
+            spec = spec.toBuilder().setupKey(Optional.of(list(3, () -> text(1, 9)))).build();
+        }
         if (draws.happens(0.5)) {
             spec = spec.withWorkingDirectory(text(0, 40));
         }

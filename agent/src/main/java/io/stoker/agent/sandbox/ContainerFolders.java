@@ -57,7 +57,7 @@ public final class ContainerFolders {
         }
         last.add(Mount.shared(directories.outputs(order.jobId(), order.spec())));
         last.add(Mount.shown(directories.tools()));
-        SetupCache.entry(directory).map(Mount::shared).ifPresent(last::add);
+        SetupCache.entries(directory).stream().map(Mount::shared).forEach(last::add);
         inputs.stream().filter(Files::exists).map(Mount::shown).forEach(last::add);
         Path from = Path.of(variables.getOrDefault("STOKER_RESUME_FROM", ""));
         if (from.isAbsolute() && !from.startsWith(saves) && directory.files().exists(from)) {

@@ -133,7 +133,7 @@ public record ContainerPlan(
         named.forEach(
                 one -> all.add(line(one.source(), one.target(), String.join("+", one.flags()))));
         all.add(line(tools, tools, ""));
-        SetupCache.entry(worker).ifPresent(entry -> all.add(line(entry, entry, "")));
+        SetupCache.entries(worker).forEach(entry -> all.add(line(entry, entry, "")));
         all.add(line(worker.path(), worker.path(), ""));
         all.add(line(worker.temporary(), new ShortTmp(worker).path(), ""));
         Path checkpoints = Path.of(variables.getOrDefault("STOKER_CHECKPOINT_DIR", ""));

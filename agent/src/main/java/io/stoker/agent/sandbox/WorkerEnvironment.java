@@ -27,8 +27,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -160,6 +162,17 @@ public record WorkerEnvironment(
                     "STOKER_RANK_STATE_DIR", variables.get("STOKER_TMPDIR") + "/" + RANK_STATES);
         }
         return variables;
+    }
+
+    /// {@return the names of the variables that say nothing about a worker's job, task or place}
+    public Set<String> ofNode() {
+        Map<String, String> variables = new TreeMap<>(DEFAULTS);
+        passThrough(variables);
+        Set<String> names = new TreeSet<>(variables.keySet());
+        names.addAll(own.keySet());
+        names.addAll(PASSED);
+        names.add("TMPDIR");
+        return names;
     }
 
     private void passThrough(Map<String, String> variables) {

@@ -10,7 +10,9 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.edge.EarlyDeletions.Subject;
 import io.stoker.model.edge.Eviction.Kind;
+import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.feature.SetupCommand;
 import java.io.File;
 import java.io.IOException;
@@ -26,19 +28,40 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The results of jobs' `setup` on this node, one entry for each [SetupKey]. `setup.sh` fills an
-/// entry with the job's rights, and needs no agent meanwhile. An entry's time of change is its last
-/// use. Safe for any thread.
+/// The results of jobs' `setup` on this node, one entry for each [SetupKey], and one for each
+/// user's [DownloadCaches]. `setup.sh` fills an entry with the job's rights, and needs no agent
+/// meanwhile. An entry's time of change is its last use. Safe for any thread.
 public final class SetupCache {
     /// Names the folder that `setup` fills, inside its entry.
     public static final String DIRECTORY = "STOKER_SETUP_DIR";
 
     private static final String SCRIPT = "stoker-setup";
     private static final String LINK = "setup";
+    private static final String DOWNLOADS = "downloads";
     private static final String USER = "user";
+
+    /// Ends the entry of a `setup` that runs in each worker. It stays empty.
+    private static final String UNSHARED = "-unshared";
+
+    /// A worker that is about to start.
+    ///
+    /// @param work where it starts
+    /// @param image its root file system; empty for none
+    /// @param ofNode the names of the variables that all workers of this node get
+    /// @param ofRank those that tell its ranks apart, if it starts several
+    /// @param progress hears of each file of `setupKey`
+    public record Start(
+            JobSpec job,
+            WorkerDirectory worker,
+            Path work,
+            String image,
+            Set<String> ofNode,
+            Set<String> ofRank,
+            Runnable progress) {}
 
     private final Directories directories;
     private final Path top;
@@ -51,36 +74,82 @@ public final class SetupCache {
     /// Links a worker to the entry of its job's `setup`, if it has one, and names that in its
     /// variables.
     ///
-    /// @param image its root file system; empty for none
-    /// @param ofRank the variables that tell its ranks apart, if it starts several
     /// @return the entry, which its user must be able to write to
-    public Optional<Path> open(
-            JobSpec job,
-            WorkerDirectory worker,
-            Path work,
-            String image,
-            Map<String, String> variables,
-            Set<String> ofRank)
-            throws IOException {
-        Optional<String> command = SetupCommand.of(job);
-        if (command.isEmpty()) {
+    public Optional<Path> open(Start start, Map<String, String> variables)
+            throws IOException, UnusableKey {
+        JobSpec job = start.job();
+        if (SetupCommand.of(job).isEmpty()) {
             return Optional.empty();
         }
-        var key = new SetupKey(job, worker.files(), work, variables);
-        Path entry = undamaged(key.compute(command.get(), image, ofRank));
-        link(worker, entry, job.user());
-        if (!image.isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
+        String owner = owner(job, start.worker());
+        Set<String> hidden = new TreeSet<>(start.ofRank());
+        Path entry = top.resolve(owner + UNSHARED);
+        // `setup.sh` knows this place.
+        String folder = variables.get("STOKER_TMPDIR") + "/.setup/files";
+        if (job.setupKey().isPresent()) {
+            var files =
+                    new SetupFiles(
+                            start.worker().files(),
+                            start.work(),
+                            start.image(),
+                            BindMount.of(job.environment()),
+                            start.progress());
+            Map<String, String> env = SetupKey.env(job, variables);
+            entry =
+                    undamaged(
+                            SetupKey.of(
+                                    job,
+                                    owner,
+                                    start.image(),
+                                    env,
+                                    files.hashes(job.setupKey().get())));
+            folder = entry.resolve("files").toString();
+            variables.forEach((name, value) -> {
+                if (!env.containsKey(name)
+                        && !start.ofNode().contains(name)
+                        && !DownloadCaches.isOwn(name, value)) {
+                    hidden.add(name);
+                }
+            });
+        }
+        installScripts();
+        link(start.worker().path().resolve(LINK), entry, job.user());
+        supersedeOthers(entry);
+        if (!start.image().isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
             variables.put("STOKER_SETUP_CONTAINED", "1");
         }
-        variables.put(DIRECTORY, entry.resolve("files").toString());
-        Optional<String> unshared = key.unshared();
-        if (unshared.isPresent()) {
-            // `setup.sh` knows these two places.
-            String own = key.namesAny(ofRank) ? "/.setup/rank/files" : "/.setup/files";
-            variables.put(DIRECTORY, variables.get("STOKER_TMPDIR") + own);
-            worker.explain("setup: not cached, because " + unshared.get());
-        }
+        // `setup.sh` finds these names itself, also those that a step adds.
+        hidden.removeIf(name -> !name.matches("(?!STOKER_|SLURM_)[A-Za-z_]\\w*"));
+        variables.put("STOKER_SETUP_HIDDEN", String.join(" ", hidden));
+        variables.put(DIRECTORY, folder);
         return Optional.of(entry);
+    }
+
+    /// Gives a worker its user's download caches, unless its home directory outlasts it or its job
+    /// names a place.
+    ///
+    /// @return their entry, which its user must be able to write to
+    public Optional<Path> openDownloads(
+            JobSpec job, WorkerDirectory worker, Map<String, String> variables) throws IOException {
+        DownloadCaches.removeInherited(variables);
+        String home = variables.getOrDefault("HOME", "");
+        boolean lasting =
+                ScriptImage.of(job).isEmpty()
+                        && home.startsWith("/")
+                        && !home.startsWith(directories.workers() + "/")
+                        && worker.files().test(Path.of(home), Files::isDirectory);
+        if (lasting || variables.containsKey("XDG_CACHE_HOME")) {
+            return Optional.empty();
+        }
+        Path entry = top.resolve(DownloadCaches.ENTRY + owner(job, worker));
+        link(worker.path().resolve(DOWNLOADS), entry, job.user());
+        DownloadCaches.name(entry, variables);
+        return Optional.of(entry);
+    }
+
+    private static String owner(JobSpec job, WorkerDirectory worker) throws IOException {
+        return SetupKey.hash(
+                Map.of(job.user(), worker.files().account().map(one -> "" + one.uid()).orElse("")));
     }
 
     /// Workers may still run from a damaged entry, so it stays until it is pruned.
@@ -96,8 +165,7 @@ public final class SetupCache {
         return Files.exists(entry.resolve("damaged"), LinkOption.NOFOLLOW_LINKS);
     }
 
-    private synchronized void link(WorkerDirectory worker, Path entry, String user)
-            throws IOException {
+    private synchronized void installScripts() throws IOException {
         try (InputStream script =
                 Objects.requireNonNull(SetupCache.class.getResourceAsStream("setup.sh"))) {
             Notifier.install(
@@ -106,6 +174,9 @@ public final class SetupCache {
                     new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
         Notifier.install(directories.tools(), "stoker-shell", JobShell.SCRIPT);
+    }
+
+    private synchronized void link(Path link, Path entry, String user) throws IOException {
         if (Files.notExists(entry)) {
             Files.createSymbolicLink(
                     directories.create(entry).resolve(USER),
@@ -113,12 +184,11 @@ public final class SetupCache {
         }
         Files.setLastModifiedTime(entry, FileTime.fromMillis(System.currentTimeMillis()));
         Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwx--x--x"));
-        Files.createSymbolicLink(worker.path().resolve(LINK), entry);
-        supersedeOthers(entry);
+        Files.createSymbolicLink(link, entry);
     }
 
     /// A `setup` that installs outside its entry replaces what it installed for other inputs.
-    private void supersedeOthers(Path entry) throws IOException {
+    private synchronized void supersedeOthers(Path entry) throws IOException {
         try (var others =
                 Files.newDirectoryStream(
                         top, SetupKey.sameCommand(entry.getFileName().toString()))) {
@@ -134,8 +204,17 @@ public final class SetupCache {
 
     /// {@return the entry that a worker uses}
     public static Optional<Path> entry(WorkerDirectory worker) {
+        return linked(worker, LINK);
+    }
+
+    /// {@return that entry and the one of its download caches, which its containers need}
+    public static List<Path> entries(WorkerDirectory worker) {
+        return Stream.of(LINK, DOWNLOADS).flatMap(name -> linked(worker, name).stream()).toList();
+    }
+
+    private static Optional<Path> linked(WorkerDirectory worker, String name) {
         try {
-            return Optional.of(Files.readSymbolicLink(worker.path().resolve(LINK)));
+            return Optional.of(Files.readSymbolicLink(worker.path().resolve(name)));
         } catch (IOException none) {
             return Optional.empty();
         }
@@ -143,7 +222,7 @@ public final class SetupCache {
 
     /// {@return whether the result of a worker's `setup` may depend on its rank or gang}
     public static boolean isUnshared(WorkerDirectory worker) {
-        return entry(worker).filter(one -> one.toString().endsWith(SetupKey.UNSHARED)).isPresent();
+        return entry(worker).filter(one -> one.toString().endsWith(UNSHARED)).isPresent();
     }
 
     /// {@return the command that runs `argv` once its worker's `setup`, if any, has succeeded}
@@ -230,7 +309,7 @@ public final class SetupCache {
     private List<Path> inUse(Predicate<String> runs) throws IOException {
         try (Stream<Path> workers = Files.list(directories.workers())) {
             return workers.filter(one -> runs.test(one.getFileName().toString()))
-                    .flatMap(one -> entry(new WorkerDirectory(one)).stream())
+                    .flatMap(one -> entries(new WorkerDirectory(one)).stream())
                     .toList();
         }
     }

@@ -4,6 +4,7 @@ import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.FilePattern;
 import io.stoker.agent.launch.OwnName;
 import io.stoker.agent.launch.SlurmVariables;
+import io.stoker.agent.setup.DownloadCaches;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.model.text.HostList;
 import io.stoker.protocol.proto.StepStart;
@@ -131,10 +132,11 @@ final class StepVariables {
         OwnName.replaceDefaults(all, own);
         // The script's own temporary folder is on its node; one that it chose is for the tasks too.
         all.remove("TMPDIR", all.getOrDefault("STOKER_TMPDIR", ""));
+        DownloadCaches.removeInherited(all);
         own.forEach((name, value) -> {
             if (ofWorker(name)) {
                 all.put(name, value);
-            } else if (ESSENTIAL.contains(name)) {
+            } else if (ESSENTIAL.contains(name) || DownloadCaches.isOwn(name, value)) {
                 all.putIfAbsent(name, value);
             }
         });

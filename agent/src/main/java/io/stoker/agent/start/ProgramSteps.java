@@ -15,6 +15,7 @@ import io.stoker.agent.sandbox.ScriptWarnings;
 import io.stoker.agent.sandbox.Secrets;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
+import io.stoker.agent.setup.UnusableKey;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.EndedFolders;
 import io.stoker.agent.workdir.MemoryKillNote;
@@ -26,6 +27,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.ExitCodes;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.gang.MpiJob;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /// The steps that make the command and its variables.
@@ -123,23 +126,43 @@ final class ProgramSteps {
 
         @Override
         public void setUp(Launch launch) throws IOException, Program.NotRunnable {
-            launch.waitsFor(launch.work);
+            launch.waitsFor(launch.variables.getOrDefault("HOME", ""));
+            Optional<Path> downloads =
+                    node.setups().openDownloads(launch.job(), launch.directory, launch.variables);
             Optional<Path> entry =
-                    node.setups()
-                            .open(
-                                    launch.job(),
-                                    launch.directory,
-                                    launch.work,
-                                    launch.image.map(one -> one.root().toString()).orElse(""),
-                                    launch.variables,
-                                    launch.ranks.isEmpty()
-                                            ? Set.of()
-                                            : launch.ranks.firstEntry().getValue().keySet());
-            if (entry.isPresent() && launch.user.isPresent()) {
+                    SetupCommand.of(launch.job()).isEmpty() ? Optional.empty() : open(launch);
+            if (launch.user.isEmpty()) {
+                return;
+            }
+            if (downloads.isPresent()) {
+                launch.user.get().own(downloads.get());
+            }
+            if (entry.isPresent()) {
                 if (Files.exists(entry.get().resolve("files"))) {
                     launch.user.get().inherit(entry.get());
                 }
                 launch.user.get().own(entry.get());
+            }
+        }
+
+        private Optional<Path> open(Launch launch) throws IOException, Program.NotRunnable {
+            var progress = new AtomicLong();
+            launch.start.step(name(), launch.work, 0, progress::get);
+            var start =
+                    new SetupCache.Start(
+                            launch.job(),
+                            launch.directory,
+                            launch.work,
+                            launch.image.map(one -> one.root().toString()).orElse(""),
+                            node.environment().ofNode(),
+                            launch.ranks.isEmpty()
+                                    ? Set.of()
+                                    : launch.ranks.firstEntry().getValue().keySet(),
+                            progress::incrementAndGet);
+            try {
+                return node.setups().open(start, launch.variables);
+            } catch (UnusableKey ofJob) {
+                throw new Program.NotRunnable(126, String.valueOf(ofJob.getMessage()));
             }
         }
     }

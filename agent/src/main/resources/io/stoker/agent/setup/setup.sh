@@ -74,9 +74,7 @@ _is_empty() { [ -z "$(ls -A "$STOKER_SETUP_DIR")" ]; }
 _links_to_worker() {
     _site=$STOKER_SETUP_DIR
     grep -qsF "/${_worker##*/}/work" "$_site"/lib/python*/site-packages/*.pth "$_site"/*/lib/python*/site-packages/*.pth \
-        "$_site"/lib/python*/site-packages/__editable__* "$_site"/*/lib/python*/site-packages/__editable__* && return
-    case $PWD/ in *"/${_worker##*/}/work/"*) ;; *) return 1 ;; esac
-    printf '%s\n' "$STOKER_SETUP_COMMAND" | grep -qE 'pip.* install.* (-e|--editable) +.?\.|poetry install'
+        "$_site"/lib/python*/site-packages/__editable__* "$_site"/*/lib/python*/site-packages/__editable__*
 }
 
 # A link or a small file near the top that names this worker's directories would lead later jobs there.
@@ -96,7 +94,15 @@ _changed_container() {
         -o -type f -newer "$_own/told" -print 2>/dev/null | head -n 1)" ]
 }
 
-_setup() { STOKER_SHELL_TEXT=$STOKER_SETUP_COMMAND "${0%/*}/stoker-shell" -c '' setup </dev/null >&2; }
+# A setup sees no variable of a rank, and a cached one none of a job, task or worker.
+_setup() (
+    _command=$STOKER_SETUP_COMMAND _hidden=${STOKER_SETUP_HIDDEN-}
+    [ -z "$_keyed" ] || _hidden="$_hidden $(env | sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=.*/\1/p' |
+        grep -E '^(STOKER|SLURM|PMIX?)_|_VISIBLE_DEVICES$|^(LOCAL_)?(RANK|WORLD_SIZE)$' | grep -vxE 'STOKER_(SETUP_DIR|TMPDIR)')"
+    # shellcheck disable=SC2086 # A list of names.
+    unset STOKER_SETUP_HIDDEN $_hidden
+    STOKER_SHELL_TEXT=$_command exec "${0%/*}/stoker-shell" -c '' setup </dev/null >&2
+)
 
 # A pipeline ends with 0 although the kernel has killed a part of it, and its result may be incomplete.
 _had_memory_kill() {
@@ -216,15 +222,12 @@ _move_to() {
 }
 
 # The agent names an entry in the worker's own directory for a setup that is not cached.
-_for=worker
-if [ "$_entry" = "$_own/rank" ]; then
-    _own=$_own/rank-$LOCAL_RANK _for=rank
-    _move_to "$_own"
-fi
+_keyed=yes
+[ "$_entry" != "$_own" ] || _keyed=
 # A worker's later ranks and steps keep the decision of its first.
 if [ "$_entry" = "$_own" ]; then
     mkdir -p "$_own/told" || exit 126
-    _require "running for this $_for, in $STOKER_SETUP_DIR"
+    _require "running for this worker; to cache it, name the files that it depends on, as in \`setupKey: [requirements.txt]\`"
 elif [ ! -e "$_own/ready" ]; then
     mkdir -p "$_own" || exit 126
     if [ -e "$_entry/done" ] && [ ! -d "$STOKER_SETUP_DIR" ]; then rm -f "$_entry/done"; fi

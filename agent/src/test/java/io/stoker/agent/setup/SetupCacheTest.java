@@ -2,6 +2,7 @@ package io.stoker.agent.setup;
 
 import static io.stoker.agent.TestWaits.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Directories;
@@ -9,9 +10,9 @@ import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
-import io.stoker.spec.text.ShellText;
 import io.stoker.testing.FileDamage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -42,6 +44,7 @@ class SetupCacheTest {
     private int jobs;
     private String secret = "";
     private Set<String> ofRank = Set.of();
+    private Optional<List<String>> key = Optional.of(List.of());
 
     private record Worker(WorkerDirectory directory, Path entry, Map<String, String> variables) {
         String log() throws IOException {
@@ -50,7 +53,7 @@ class SetupCacheTest {
     }
 
     @BeforeEach
-    void create() throws IOException {
+    void create() throws Exception {
         directories = Directories.below(data, "");
         cache = new SetupCache(directories);
     }
@@ -66,43 +69,47 @@ class SetupCacheTest {
         descendants.forEach(ProcessHandle::destroyForcibly);
     }
 
-    private Worker worker(String user, String setup, Map<String, String> own) throws IOException {
+    private Worker worker(String user, String setup, Map<String, String> own) throws Exception {
         var directory = new WorkerDirectory(directories.workers().resolve(++jobs + ".1.0"));
         Files.createDirectories(directory.temporary());
         Files.createDirectories(directory.work());
         var variables = new TreeMap<>(own);
         variables.put(SetupCommand.VARIABLE, setup);
+        variables.put(JobSpec.SECRET + "SECRET", "stored");
         JobSpec job =
                 JobSpec.named("job")
                         .withUser(user)
                         .withWorkload(new Workload.Exec(List.of("x")))
-                        .withEnvironment(variables);
+                        .withEnvironment(variables)
+                        .toBuilder()
+                        .setupKey(key)
+                        .build();
         variables.put("STOKER_JOB_ID", "" + jobs);
         variables.put("STOKER_TMPDIR", directory.temporary().toString());
         variables.put("STOKER_NOTIFY", directory.notifications().toString());
         variables.put("SECRET", secret);
-        Path entry = cache.open(job, directory, data, "", variables, ofRank).orElseThrow();
-        return new Worker(directory, entry, variables);
+        variables.put("MASTER_PORT", "1");
+        variables.put("HOME", directory.work().toString());
+        cache.openDownloads(job, directory, variables);
+        var start =
+                new SetupCache.Start(job, directory, data, "", Set.of("HOME"), ofRank, () -> {});
+        return new Worker(directory, cache.open(start, variables).orElseThrow(), variables);
     }
 
-    private Worker worker(String setup) throws IOException {
+    private Worker worker(String setup) throws Exception {
         return worker("ada", setup, Map.of());
     }
 
-    private Process start(Worker worker) throws IOException {
+    private Process start(Worker worker) throws Exception {
         return start(worker, data, "echo has $(ls \"$STOKER_SETUP_DIR\")");
     }
 
     private String run(Worker worker, Path folder, String text) throws Exception {
-        String ofAgent =
-                Files.exists(worker.directory().log()) && worker.log().contains("not cached")
-                        ? worker.log()
-                        : "";
         assertThat(start(worker, folder, text).waitFor()).as(worker.log()).isZero();
-        return ofAgent + worker.log();
+        return worker.log();
     }
 
-    private Process start(Worker worker, Path folder, String text) throws IOException {
+    private Process start(Worker worker, Path folder, String text) throws Exception {
         var builder =
                 new ProcessBuilder(
                                 SetupCache.command(worker.directory(), List.of("sh", "-c", text)))
@@ -207,147 +214,151 @@ class SetupCacheTest {
         }
     }
 
-    @Test
-    void dependsOnWhatItNamesAndOnNothingElse() throws IOException {
-        String setup = ". \"$STOKER_SETUP_DIR/activate\"; sh install.sh >> out.log";
-        Files.writeString(data.resolve("install.sh"), "pip install -r needs.txt torch==$VERSION");
-        Files.writeString(data.resolve("needs.txt"), "numpy");
-        Path entry = worker("ada", setup, Map.of("VERSION", "2")).entry();
-        Files.writeString(data.resolve("out.log"), "more");
-        Map<String, String> edited = Map.of("VERSION", "2", "LR", "1", JobFiles.UPLOAD, "other");
-
-        assertThat(worker("ada", setup, edited).entry()).isEqualTo(entry);
-        assertThat(worker("bob", setup, edited).entry()).isNotEqualTo(entry);
-        assertThat(worker("ada", setup, Map.of("VERSION", "3")).entry()).isNotEqualTo(entry);
-        assertThat(worker("ada", "pip install .", edited).entry())
-                .isNotEqualTo(
-                        worker("ada", "pip install .", Map.of(JobFiles.UPLOAD, "one")).entry());
-        Files.writeString(data.resolve("needs.txt"), "scipy");
-        assertThat(worker("ada", setup, edited).entry()).isNotEqualTo(entry);
+    private void write(String name, String text) throws Exception {
+        Files.createDirectories(data.resolve(name).getParent());
+        Files.writeString(data.resolve(name), text);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "echo $STOKER_JOB_ID",
-                "sh outer.sh",
-                ". ./inner.sh",
-                "DATA/outer.sh",
-                "cd sub; sh harmless.sh",
-                "eval echo \\$$(echo stoker_job_id | tr a-z A-Z)",
-                "n=$(echo stoker_job_id | tr a-z A-Z); echo ${!n}",
-                "env | grep -i ^stoker_job_id | cut -d= -f2",
-                "set | grep -i ^stoker_job_id | cut -d= -f2",
-                "echo \"`./program`\"",
-                "cat <<END\n$(./program)\nEND\n:",
-                "if true; then X=1 ./program; fi",
-                "f() { ./program; }; f",
-                "cat <(./program)",
-                "echo ./program | sh",
-                "bash -ec './program'",
-                "find . -name program -exec {} \\;",
-                "case a in a) ./program;; esac",
-                "[[ a && b ]] && ./program"
-            })
-    void eachJobGetsItsOwnResultHoweverItReadsItsId(String reading) throws Exception {
-        script("outer.sh", "#!/bin/sh\nsh inner.sh");
-        script("inner.sh", "echo $STOKER_JOB_ID");
-        script("harmless.sh", "true");
-        script("sub/harmless.sh", "echo $STOKER_JOB_ID");
-        script("program", "#!/usr/bin/awk -f\nBEGIN { print ENVIRON[toupper(\"stoker_job_id\")] }");
-        String setup =
-                "{ %s; } >$STOKER_SETUP_DIR/id".formatted(reading.replace("DATA", "" + data));
-
+    @Test
+    void withoutAKeyEachWorkerRunsItInAFolderOfItsOwn() throws Exception {
+        key = Optional.empty();
         for (int job = 1; job <= 2; job++) {
-            assertThat(run(worker(setup), data, "cat $STOKER_SETUP_DIR/id"))
-                    .contains("not cached, because", "running for this worker")
+            Worker worker = worker("echo $STOKER_JOB_ID >$STOKER_SETUP_DIR/id");
+
+            assertThat(run(worker, data, "cat $STOKER_SETUP_DIR/id"))
+                    .contains("setupKey")
                     .endsWith("finished\n" + job + "\n");
+            assertThat(worker.variables().get(SetupCache.DIRECTORY))
+                    .startsWith(worker.directory().path().toString());
         }
     }
 
-    private void script(String name, String text) throws IOException {
-        Files.createDirectories(data.resolve(name).getParent());
-        Files.writeString(data.resolve(name), text + "\n").toFile().setExecutable(true);
+    @Test
+    void dependsOnItsUserTextVariablesAndSecretsButNotOnTheUpload() throws Exception {
+        Path entry = worker("ada", "a", Map.of("V", "2")).entry();
+
+        assertThat(worker("ada", "a", Map.of("V", "2", JobFiles.UPLOAD, "other")).entry())
+                .isEqualTo(entry);
+        assertThat(worker("bob", "a", Map.of("V", "2")).entry()).isNotEqualTo(entry);
+        assertThat(worker("ada", "b", Map.of("V", "2")).entry()).isNotEqualTo(entry);
+        assertThat(worker("ada", "a", Map.of("V", "3")).entry()).isNotEqualTo(entry);
+        secret = "rotated";
+        assertThat(worker("ada", "a", Map.of("V", "2")).entry()).isNotEqualTo(entry);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "python3 -m venv \"$STOKER_SETUP_DIR\"\npip install -r requirements.txt 'torch>=2' 2>&1 | tail",
-                "uv sync --frozen # and (nothing) else",
-                "set -eu; . .venv/bin/activate && python3.12 -m pip install \\\n -U pip >/dev/null",
-                "eval \"$(conda shell.bash hook)\"; conda env create -q -p \"$STOKER_SETUP_DIR/env\"",
-                "command -v uv || /opt/bin/pip install uv; for p in a b; do uv pip install $p & done; wait",
-                "chmod +x install.sh; ./install.sh",
-                "env -i PATH=\"$PATH\" python3 download.py \"$STOKER_SETUP_DIR\""
+                "p/q/a.whl",
+                "p",
+                "p/",
+                "p/q/*.whl",
+                "p/*/?.whl",
+                "p/**/*.whl",
+                "p/q/**/a.whl",
+                "p/*",
+                "DATA/p/q/*.whl",
+                "link"
             })
-    void ordinaryInstallationsAreShared(String setup) throws IOException {
-        script("install.sh", "#!/usr/bin/env bash\npip install -r requirements.txt");
-        script("requirements.txt", "numpy");
-        script("Makefile", "train:\n\techo $$SLURM_JOB_ID");
-        Worker first = worker("ada", setup, Map.of("LR", "1"));
+    void dependsOnTheContentOfItsFiles(String name) throws Exception {
+        key = Optional.of(List.of(name.replace("DATA", data.toString())));
+        write("p/q/a.whl", "old");
+        Files.createSymbolicLink(data.resolve("link"), Path.of("p/q/a.whl"));
+        Path entry = worker("true").entry();
+        write("train.py", "edited");
+        write("p/q/a.whl", "old");
+        assertThat(worker("true").entry()).isEqualTo(entry);
 
-        assertThat(first.directory().log()).doesNotExist();
-        assertThat(worker("ada", setup, Map.of("LR", "2")).variables())
-                .containsEntry(SetupCache.DIRECTORY, first.entry() + "/files");
+        write("p/q/a.whl", "new");
+
+        assertThat(worker("true").entry()).isNotEqualTo(entry);
     }
 
     @Test
-    void anImportedSkyPilotTaskIsShared() throws IOException {
-        String text =
-                """
-                export SKYPILOT_NODE_RANK=$STOKER_RANK
-                export SKYPILOT_NODE_IPS=$(sed 's/a/b/' "$STOKER_GANG_FILE")
-                if [ . -ef "${STOKER_NOTIFY%/*}/work" ]; then cd "$STOKER_SETUP_DIR/workdir" || exit; fi
-                pip install 'a b'
-                """;
-        assertThat(worker(ShellText.line(List.of("bash", "-c", text))).directory().log())
-                .doesNotExist();
-    }
+    void aFileInAMountIsReadAtItsSource() throws Exception {
+        key = Optional.of(List.of("/inside/a"));
+        Map<String, String> mounts = Map.of(BindMount.VARIABLE, data + "/p:/inside");
+        write("p/a", "old");
+        Path entry = worker("ada", "true", mounts).entry();
+        write("p/a", "new");
 
-    @Test
-    void secretsInstallersVariablesAndFilesBehindVariablesCount() throws IOException {
-        String setup = "pip install --extra-index-url $SECRET -r $LISTS/needs.txt";
-        Map<String, String> lists = Map.of("LISTS", data + "/lists");
-        script("lists/needs.txt", "numpy");
-        List<Path> entries = new ArrayList<>(List.of(worker("ada", setup, lists).entry()));
-        secret = "rotated";
-        entries.add(worker("ada", setup, lists).entry());
-        script("lists/needs.txt", "scipy");
-        entries.add(worker("ada", setup, lists).entry());
-        entries.add(worker("ada", setup, Map.of("LISTS", data + "/lists", "PIP_PRE", "1")).entry());
-
-        assertThat(entries).doesNotHaveDuplicates();
+        assertThat(worker("ada", "true", mounts).entry()).isNotEqualTo(entry);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cp -r $SHARE", "rsync -a $SHARE/", "cp -r $SHARE/*"})
-    void aCopyOfASharedFolderIsMadeAgainWhenAFileInItChanges(String copy) throws IOException {
-        String setup = copy + " $STOKER_SETUP_DIR";
-        Map<String, String> share = Map.of("SHARE", data + "/share");
-        script("share/train/labels", "cat");
-        Path first = worker("ada", setup, share).entry();
-        assertThat(worker("ada", setup, share).entry()).isEqualTo(first);
+    @ValueSource(strings = {"missing.txt", "*.whl", "none/*", "/proc/self/environ", "[a"})
+    void aNameWithoutAPlainFileIsAnError(String name) {
+        key = Optional.of(List.of(name));
 
-        script("share/train/labels", "tiger");
-
-        assertThat(worker("ada", setup, share).entry()).isNotEqualTo(first);
+        assertThatThrownBy(() -> worker("true"))
+                .isInstanceOf(UnusableKey.class)
+                .hasMessageContaining(name);
     }
 
     @Test
-    void runsForEachRankWhereItUsesTheRank() throws Exception {
+    void aCachedSetupSeesNoVariableOfATaskOrAWorker() throws Exception {
+        secret = "key";
+        String setup =
+                "echo sees $V $SECRET $LR $OUT $STOKER_JOB_ID $MASTER_PORT $SLURM_PROCID >$STOKER_SETUP_DIR/a";
+        for (String rate : List.of("1", "2")) {
+            Worker task =
+                    worker(
+                            "ada",
+                            setup,
+                            Map.of(
+                                    "V",
+                                    "v",
+                                    "LR",
+                                    rate,
+                                    "STOKER_MATRIX_NAMES",
+                                    "LR",
+                                    "OUT",
+                                    "$STOKER_OUTPUT_DIR/a"));
+            task.variables().put("SLURM_PROCID", "3");
+
+            assertThat(run(task, data, "cat $STOKER_SETUP_DIR/a; echo $LR"))
+                    .contains(rate.equals("1") ? "running once" : "skipped")
+                    .endsWith("\nsees v key\n" + rate + "\n");
+        }
+    }
+
+    @Test
+    void theRanksOfAWorkerShareOneSetupThatSeesNoRank() throws Exception {
+        key = Optional.empty();
         ofRank = Set.of("LOCAL_RANK");
-        Worker worker = worker("echo shard $LOCAL_RANK >$STOKER_SETUP_DIR/data");
-        assertThat(SetupCache.isUnshared(worker.directory())).isTrue();
+        Worker worker = worker("echo shard $LOCAL_RANK >>$STOKER_SETUP_DIR/data");
         for (String rank : List.of("0", "1")) {
             worker.variables().put("LOCAL_RANK", rank);
             assertThat(run(worker, data, "cat $STOKER_SETUP_DIR/data"))
-                    .endsWith("shard " + rank + "\n");
+                    .endsWith("shard\n")
+                    .containsOnlyOnce("shard");
         }
     }
 
     @Test
-    void prunesByAgeAndSizeButNeverWhatIsInUse() throws IOException {
+    void downloadsAreKeptByUserAndPrunedOnceUnused() throws Exception {
+        Map<String, String> first = worker("true").variables();
+        Path pip = Path.of(first.get("PIP_CACHE_DIR"));
+
+        assertThat(Path.of(first.get("UV_CACHE_DIR"))).hasParentRaw(pip.getParent());
+        assertThat(worker("other").variables()).containsEntry("PIP_CACHE_DIR", pip.toString());
+        assertThat(worker("bob", "true", Map.of()).variables()).doesNotContainValue(pip.toString());
+        assertThat(worker("ada", "true", Map.of("PIP_CACHE_DIR", "/mine")).variables())
+                .containsEntry("PIP_CACHE_DIR", "/mine");
+        var lasting = new TreeMap<>(Map.of("HOME", data.toString(), "PIP_CACHE_DIR", "" + pip));
+        cache.openDownloads(JobSpec.named("job"), new WorkerDirectory(data), lasting);
+        assertThat(lasting).containsOnlyKeys("HOME");
+
+        Files.write(pip, new byte[100_000]);
+        var space = new OutputSpace("", 30 * DAY_MILLIS, 50_000);
+        cache.prune(space, System.currentTimeMillis(), "1.1.0"::equals);
+        assertThat(pip).exists();
+        cache.prune(space, System.currentTimeMillis(), _ -> false);
+        assertThat(pip).doesNotExist();
+    }
+
+    @Test
+    void prunesByAgeAndSizeButNeverWhatIsInUse() throws Exception {
         List<Path> entries = new ArrayList<>();
         long now = System.currentTimeMillis();
         for (int days : new int[] {50, 40, 20, 10}) {
@@ -398,6 +409,7 @@ class SetupCacheTest {
 
     @Test
     void aSharedFolderFollowsItsLockFileBothWays() throws Exception {
+        key = Optional.of(List.of("uv.lock"));
         String setup = "mkdir -p .venv; cat uv.l* >.venv/pyvenv.cfg";
         for (String version : List.of("1\n", "2\n", "1\n")) {
             Files.writeString(data.resolve("uv.lock"), version);

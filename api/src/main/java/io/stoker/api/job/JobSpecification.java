@@ -63,6 +63,8 @@ public record JobSpecification(
         @Doc("empty once the job is admitted and has its workers") List<String> split,
         @Doc("empty for other users") List<String> mounts,
         @Doc("null for other users") @Nullable String setup,
+        @Doc("null where `setup` is not cached, and for other users")
+                @Nullable List<String> setupKey,
         @Doc("empty for other users") Map<String, List<String>> matrix,
         @Doc("the names of further variables, whose values no route shows; empty for other users")
                 List<String> privateEnv) {

@@ -102,9 +102,12 @@ public record JobSubmission(
                 @Nullable List<String> split,
         @Doc("files and folders of the node inside `image`, as `SOURCE[:TARGET][:ro]`")
                 @Nullable List<String> mounts,
-        @Doc("a command that fills `STOKER_SETUP_DIR` once for each node, user and content")
+        @Doc("a command that runs before `run`, and fills `STOKER_SETUP_DIR`")
                 @AnyOf({String.class, String[].class})
                 @Nullable Object setup,
+        @Doc(
+                        "caches `setup` until its text, `env` or one of these files, folders or patterns changes")
+                @Nullable List<String> setupKey,
         @Doc(
                         "lists of values by variable; the job becomes an array with a task for each combination")
                 @Nullable Map<String, Object> matrix) {

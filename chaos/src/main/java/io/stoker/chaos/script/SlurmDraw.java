@@ -57,7 +57,7 @@ record SlurmDraw(Choices draw) {
                         "workers: 2",
                         "workers: 1",
                         "matrix: {rate: [1, 2]}",
-                        "setup: x"),
+                        "setup: x; setupKey: [y]"),
                 draw.oneOf(
                         "env: {%s: \"1\"}".formatted(NoRequeue.VARIABLE),
                         "env: {OTHER: \"1\"}; privateEnv: [OTHER]"));

@@ -8,6 +8,7 @@ import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 
 /// Estimates of the heap that a job takes. Replicas decide by them, so a change needs a feature
@@ -43,6 +44,7 @@ public final class JobBytes {
                 + of(job.environment())
                 + of(job.privateVariables().encrypted())
                 + of(job.labels())
+                + of(job.setupKey().orElse(List.of()))
                 + of(job.results().promised())
                 + job.workingDirectory().orElse("").length()
                 + job.output().file().length()

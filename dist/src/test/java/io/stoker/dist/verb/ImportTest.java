@@ -95,7 +95,7 @@ class ImportTest {
                 # approximated:
                 #   line 2   num_nodes        `workers`: in SKYPILOT_NODE_IPS all but the first are names of nodes
                 #   line 8   resources.ports  the program keeps its number, which `stoker port-forward JOB NUMBER` reaches; `ports` lets the node choose one
-                #   line 10  setup            `setup`: it runs once on each node; with an `image`, only what it writes to its working directory is kept
+                #   line 10  setup            `setup`: it runs again when its text, `env` or the upload changes; with an `image`, only what it writes to its working directory is kept
                 # left out:
                 #   line 4   resources.infra  `nodeSelector` chooses nodes by their labels
                 name: finetune

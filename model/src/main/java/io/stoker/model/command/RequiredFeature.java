@@ -155,6 +155,9 @@ public final class RequiredFeature {
             if (!job.privateVariables().isEmpty()) {
                 return ClusterFeature.PRIVATE_VARIABLES;
             }
+            if (job.setupKey().isPresent()) {
+                return ClusterFeature.SETUP_KEYS;
+            }
             if (job.failures().ignoresMemoryKills()) {
                 return ClusterFeature.IGNORED_MEMORY_KILLS;
             }

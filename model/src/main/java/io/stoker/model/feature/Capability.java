@@ -35,6 +35,7 @@ public enum Capability {
     MOUNTS("mounts", ClusterFeature.MOUNTS, false),
     IMEX("IMEX channels", ClusterFeature.IMEX_CHANNELS, false),
     SETUP("setup", ClusterFeature.SETUP_COMMANDS, false),
+    SETUP_KEY("setupKey", ClusterFeature.SETUP_KEYS, false),
     FRAMEWORK("checkpoint.framework", ClusterFeature.FRAMEWORK_CHECKPOINTS, false),
     BATCH("stoker batch", ClusterFeature.BATCH_INFERENCE, false);
 

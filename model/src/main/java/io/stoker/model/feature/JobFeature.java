@@ -72,6 +72,7 @@ public enum JobFeature {
             "setup",
             variables(List.of(SetupCommand.VARIABLE), job -> SetupCommand.of(job).isPresent()),
             Capability.SETUP),
+    SETUP_KEY("setupKey", field(job -> job.setupKey().isPresent()), Capability.SETUP_KEY),
     FRAMEWORK(
             "checkpoint.framework",
             variables(

@@ -84,7 +84,8 @@ public final class JobTexts {
                                 var output,
                                 var logs,
                                 var results,
-                                var privateVariables)
+                                var privateVariables,
+                                var setupKey)
                 && kind == job.kind()
                 && realm == job.realm()
                 && Objects.equals(queue, job.queue())
@@ -116,6 +117,7 @@ public final class JobTexts {
                 && Objects.equals(output, job.output())
                 && Objects.equals(logs, job.logs())
                 && Objects.equals(results, job.results())
+                && Objects.equals(setupKey, job.setupKey())
                 && Texts.sameNames(
                         privateVariables.encrypted(), job.privateVariables().encrypted());
     }

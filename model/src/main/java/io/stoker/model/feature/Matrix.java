@@ -17,6 +17,9 @@ public record Matrix(Map<String, List<String>> lists) {
     /// Holds a line `NAME=VALUE,VALUE` for each list, with `%`, comma and line feed escaped.
     public static final String VARIABLE = "STOKER_MATRIX";
 
+    /// Tells a node which variables a cached `setup` must not see.
+    private static final String NAMES = "STOKER_MATRIX_NAMES";
+
     private static final int MAX_NAMES = 32;
     private static final int MAX_CHARS = 32_768;
 
@@ -94,8 +97,16 @@ public record Matrix(Map<String, List<String>> lists) {
         }
         var variables = new TreeMap<>(job.environment());
         variables.remove(VARIABLE);
+        if (job.setupKey().isPresent()) {
+            variables.put(NAMES, String.join(" ", matrix.get().lists().keySet()));
+        }
         variables.putAll(matrix.get().values(job.task().orElseThrow().index()));
         return job.withEnvironment(variables);
+    }
+
+    /// {@return the variables that [#expand] gave a task with `setupKey`}
+    public static List<String> namesInTask(JobSpec expanded) {
+        return List.of(expanded.environment().getOrDefault(NAMES, "").split(" "));
     }
 
     public int combinations() {

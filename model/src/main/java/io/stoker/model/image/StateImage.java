@@ -172,6 +172,7 @@ public record StateImage(
                 .workload(job.workload().blankedAs(NO_PROGRAM))
                 .environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
+                .setupKey(Optional.empty())
                 .workingDirectory(Optional.empty())
                 .build();
     }

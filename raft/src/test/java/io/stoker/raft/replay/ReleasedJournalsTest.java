@@ -13,27 +13,35 @@ class ReleasedJournalsTest {
     private static final String ONLY_WITH_HARDWARE_CHANGES =
             "a replay gets here only with LIVE_HARDWARE_CHANGES, so the feature is on";
 
+    private static final String ONLY_AT_THE_UPGRADE = "no released journal raises the level to 18";
+
     /// The branches whose old rule cannot change a replay's result, and why.
     private static final Map<String, String> WITHOUT_EFFECT =
-            Map.of(
-                    "QueueChecks.binding NESTED_LIMITS",
-                    "it chooses the queue that a refusal names",
-                    "AllowedNodes.tooFew REASON_CODES",
-                    "it chooses between two refusals",
-                    "HardwareChanges.accepted LIVE_LABEL_CHANGES",
-                    ONLY_WITH_HARDWARE_CHANGES,
-                    "HardwareChanges.accepted LIVE_TOPOLOGY_CHANGES",
-                    ONLY_WITH_HARDWARE_CHANGES,
-                    "HardwareChanges.atLevel GPU_VARIANTS",
-                    ONLY_WITH_HARDWARE_CHANGES,
-                    "HardwareChanges.atLevel HARDWARE_PLACEMENT",
-                    ONLY_WITH_HARDWARE_CHANGES,
-                    "InputLocations.of INPUT_NODES",
-                    "only the planner asks it",
-                    "Ledger.release BACKDATED_EXITS",
-                    "only that feature releases in the past",
-                    "RuleContext.uses JOB_ACCOUNTS",
-                    "no earlier release marks a node as one that cannot separate users");
+            Map.ofEntries(
+                    Map.entry(
+                            "QueueChecks.binding NESTED_LIMITS",
+                            "it chooses the queue that a refusal names"),
+                    Map.entry(
+                            "AllowedNodes.tooFew REASON_CODES", "it chooses between two refusals"),
+                    Map.entry(
+                            "HardwareChanges.accepted LIVE_LABEL_CHANGES",
+                            ONLY_WITH_HARDWARE_CHANGES),
+                    Map.entry(
+                            "HardwareChanges.accepted LIVE_TOPOLOGY_CHANGES",
+                            ONLY_WITH_HARDWARE_CHANGES),
+                    Map.entry("HardwareChanges.atLevel GPU_VARIANTS", ONLY_WITH_HARDWARE_CHANGES),
+                    Map.entry(
+                            "HardwareChanges.atLevel HARDWARE_PLACEMENT",
+                            ONLY_WITH_HARDWARE_CHANGES),
+                    Map.entry("InputLocations.of INPUT_NODES", "only the planner asks it"),
+                    Map.entry(
+                            "Ledger.release BACKDATED_EXITS",
+                            "only that feature releases in the past"),
+                    Map.entry(
+                            "RuleContext.uses JOB_ACCOUNTS",
+                            "no earlier release marks a node as one that cannot separate users"),
+                    Map.entry("ShellTextMigration.levelRises STRICT_SHELL", ONLY_AT_THE_UPGRADE),
+                    Map.entry("ShellTextMigration.levelRises STRICT_SHELL'", ONLY_AT_THE_UPGRADE));
 
     @Test
     void eachJournalReplaysToTheStateThatItsReleaseReached() throws Exception {

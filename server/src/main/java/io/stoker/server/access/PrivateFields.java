@@ -60,6 +60,7 @@ final class PrivateFields {
                         spec.workload() instanceof Workload.Builtin own ? hidden(own) : NO_COMMAND)
                 .environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
+                .setupKey(Optional.empty())
                 .build();
     }
 

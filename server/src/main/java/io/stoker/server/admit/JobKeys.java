@@ -165,6 +165,8 @@ final class JobKeys {
         put("secrets", secrets)
                 .put("setup", SetupCommand.of(job).orElse(""))
                 .put("ports", Interactive.of(job.labels()).ports());
+        // An empty list means something here.
+        job.setupKey().ifPresent(files -> keys.put("setupKey", files));
         Notification.of(job.environment())
                 .ifPresent(asked ->
                         put(

@@ -81,6 +81,7 @@ final class EventRing {
                             .workload(e.spec().workload().blankedAs(BLANK.workload()))
                             .environment(BLANK.environment())
                             .privateVariables(BLANK.privateVariables())
+                            .setupKey(BLANK.setupKey())
                             .build();
             return new Event.JobSubmitted(e.jobId(), brief, e.pausedUntil());
         }

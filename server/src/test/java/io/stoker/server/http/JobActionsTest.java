@@ -478,13 +478,19 @@ class JobActionsTest {
     }
 
     @Test
-    void aSubmissionWarnsOfBracesThatBashExpands() {
-        assertThat(
-                        server.post("/api/v1/jobs", "{\"run\":\"train +opt={lr:1,wd:2}\"}")
-                                .json()
-                                .at("/warnings/0")
-                                .asText())
-                .contains("+opt={lr:1,wd:2}");
+    void aVariableThatBashWouldReplaceIsRefused() {
+        for (String keys :
+                List.of("\"env\":{\"SECONDS\":\"5\"}", "\"matrix\":{\"RANDOM\":[0,1]}")) {
+            String job = "{\"run\":%s," + keys + "}";
+            assertThat(
+                            server.post("/api/v1/jobs", job.formatted("\"train\""))
+                                    .json()
+                                    .at("/detail")
+                                    .asText())
+                    .contains("bash would replace the value of");
+            server.submit(job.formatted("[\"train\"]"));
+            server.submit(job.formatted("\"#!/bin/sh\\ntrain\""));
+        }
     }
 
     private static List<String> texts(JsonNode lines) {

@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// SkyPilot's task file. Its `run` runs once on each node, as `run` does here.
 final class SkyPilotTask {
@@ -37,8 +36,7 @@ final class SkyPilotTask {
 
     /// SkyPilot's `run` finds what `setup` wrote to the working directory. Where that is new for
     /// each worker, `setup` works in a cached copy.
-    private static final String IF_OWN_DIRECTORY =
-            "if [ . -ef \"${STOKER_NOTIFY%/*}/work\" ]; then ";
+    private static final String IF_OWN_DIRECTORY = "if [ . -ef ../work ] && [ -L ../setup ]; then ";
 
     private static final String ENTER_COPY =
             IF_OWN_DIRECTORY
@@ -155,23 +153,9 @@ final class SkyPilotTask {
         } else if (!setup.isBlank()) {
             task.approximated(
                     "setup",
-                    "`setup`: it runs once on each node; with an `image`, only what it writes to its working directory is kept");
-            // Named, so that another value runs it again.
-            String inputs =
-                    task.at("envs").names().stream()
-                            .filter(name -> name.matches("\\w+"))
-                            .map(name -> " " + name)
-                            .collect(Collectors.joining());
-            job.putTexts(
-                    "setup",
-                    List.of(
-                            "bash",
-                            "-c",
-                            (inputs.isEmpty() ? "" : "# depends on" + inputs + "\n")
-                                    + VARIABLES
-                                    + SETUP_VARIABLES
-                                    + ENTER_COPY
-                                    + setup));
+                    "`setup`: it runs again when its text, `env` or the upload changes; with an `image`, only what it writes to its working directory is kept");
+            job.putTexts("setup", List.of("bash", "-c", ENTER_COPY + setup));
+            job.putTexts("setupKey", job.has("upload") ? List.of(".") : List.of());
             run = COPY_BACK + run;
         }
         if (task.whole("num_nodes", 1) > 1) {

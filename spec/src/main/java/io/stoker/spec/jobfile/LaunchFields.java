@@ -7,6 +7,7 @@ import io.stoker.model.Workload;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ScriptImage;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.gang.MpiJob;
 import io.stoker.model.gang.OnePerNode;
 import io.stoker.spec.document.Fields;
@@ -22,11 +23,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Reads `image`, `mounts`, `setup`, `launcher` and `ranksPerWorker` (or `ranksPerNode`, which
-/// means the same).
+/// Reads `image`, `mounts`, `setup`, `setupKey`, `launcher` and `ranksPerWorker` (or
+/// `ranksPerNode`, which means the same).
 final class LaunchFields {
 
     private static final String JAX = "jax";
+    private static final int MAX_KEY_ENTRIES = 100;
+
+    /// A pattern with many stars can take years to match.
+    private static final int MAX_STARS = 5;
+
     private static final Map<String, Launcher> LAUNCHERS = launchers();
 
     /// Programs that start ranks themselves, and so are started once a worker however many ranks
@@ -42,7 +48,33 @@ final class LaunchFields {
                 && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) {
             chosen = with(chosen, JobFeature.JAX, "1");
         }
-        return setup(fields, mounts(fields, image(fields, chosen)));
+        return setupKey(fields, setup(fields, mounts(fields, image(fields, chosen))));
+    }
+
+    private static JobSpec setupKey(Fields fields, JobSpec job) {
+        Optional<List<String>> files = fields.texts("setupKey");
+        if (files.isEmpty()) {
+            return job;
+        }
+        if (SetupCommand.of(job).isEmpty()) {
+            fields.wrong("setupKey", "needs setup, found none; add it, or remove the key");
+        }
+        if (files.get().size() > MAX_KEY_ENTRIES) {
+            fields.wrong(
+                    "setupKey",
+                    "expected at most %d names, found %d; name a folder or a pattern"
+                            .formatted(MAX_KEY_ENTRIES, files.get().size()));
+        }
+        for (String name : files.get()) {
+            if (!name.matches("[^~$\\p{Cntrl}][^$\\p{Cntrl}]{0,1023}")
+                    || name.chars().filter(c -> c == '*').count() > MAX_STARS) {
+                fields.wrong(
+                        "setupKey",
+                        "expected a file, folder or pattern of 1 to 1024 characters, with at most %d stars and without ~ or $, found '%.100s'; write the path out"
+                                .formatted(MAX_STARS, name));
+            }
+        }
+        return job.toBuilder().setupKey(files).build();
     }
 
     private static JobSpec setup(Fields fields, JobSpec job) {

@@ -266,6 +266,8 @@ class ImportMeaningTest {
                 .get()
                 .asString()
                 .contains("a && b 2>&1");
+        assertThat(job(ForeignSystem.SKYPILOT, "{setup: a, run: c}").setupKey())
+                .contains(List.of());
         for (String setup : List.of("redis-server &", "wget -P /tmp x", "echo $SKYPILOT_TASK_ID")) {
             JobSpec job = job(ForeignSystem.SKYPILOT, "{setup: '%s', run: c}".formatted(setup));
             assertThat(SetupCommand.of(job)).isEmpty();

@@ -49,6 +49,7 @@ public final class BatchVerb extends NamedVerb {
                         "--workdir",
                         "--upload",
                         "--setup",
+                        "--setup-key",
                         "--port",
                         "--realm")
                 .forEach(option -> spec.remove(spec.findOption(option)));

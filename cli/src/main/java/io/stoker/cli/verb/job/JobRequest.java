@@ -95,11 +95,12 @@ public record JobRequest(
                 "NAME=A,B",
                 "A variable's values: one task for each combination. Write \\, for a comma in a value.",
                 "--matrix");
-        Options.text(
+        Options.text(spec, "COMMAND", "Fills $STOKER_SETUP_DIR before the job starts.", "--setup");
+        Options.texts(
                 spec,
-                "COMMAND",
-                "Fills $STOKER_SETUP_DIR once on each node, before the job starts.",
-                "--setup");
+                "FILE",
+                "Caches the setup until this file changes; '' names none.",
+                "--setup-key");
         Options.text(spec, "N", "Maximum retries after the job itself fails.", "--retries");
         Options.texts(
                 spec,
@@ -430,6 +431,8 @@ public record JobRequest(
         pairs(arguments.texts("--matrix"), "--matrix", Map.of())
                 .ifPresent(lists -> flags.put("matrix", matrix(lists)));
         text(arguments, "--setup", flags, "setup");
+        texts(arguments, "--setup-key", flags, "setupKey");
+        flags.replace("setupKey", new Json.Arr(List.of(Json.of(""))), new Json.Arr(List.of()));
         text(arguments, "--reservation", flags, "reservation");
         arguments
                 .whole("--retries", 0, 1_000_000)

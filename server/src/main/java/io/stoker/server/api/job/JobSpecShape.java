@@ -106,6 +106,7 @@ public final class JobSpecShape {
                 WorkerSplit.of(spec).map(WorkerSplit::divided).orElse(List.of()),
                 BindMount.of(spec.environment()).stream().map(BindMount::text).toList(),
                 SetupCommand.of(spec).orElse(null),
+                spec.setupKey().orElse(null),
                 Matrix.of(spec).map(Matrix::lists).orElse(Map.of()),
                 List.copyOf(spec.privateVariables().names()));
     }
