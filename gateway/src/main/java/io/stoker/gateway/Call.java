@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.netty.channel.socket.DuplexChannel;
 import io.stoker.control.route.Demand;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
@@ -287,13 +288,13 @@ final class Call {
     }
 
     /// Answers 101, and stays open for as long as the WebSocket does.
-    void upgrade(NetSocket replica) {
+    void upgrade(NetSocket replica, DuplexChannel replicaChannel) {
         Headers.upgrade(response.headers());
         replica.pause();
         request.toNetSocket()
                 .onComplete(
                         caller -> {
-                            tunnel = new Tunnel(connection, caller, replica);
+                            tunnel = new Tunnel(connection, caller, replica, replicaChannel);
                             tunnel.start(
                                     usage == null ? _ -> {} : usage.upgraded()::pass,
                                     this::callerLeft);

@@ -2,6 +2,7 @@ package io.stoker.gateway;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.socket.DuplexChannel;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
 import io.stoker.gateway.engine.EngineClient;
@@ -139,7 +140,9 @@ final class Forward {
             verdict = Result.SUCCESS;
             begin(response);
             service.begun(ticket);
-            call.upgrade(response.netSocket());
+            call.upgrade(
+                    response.netSocket(),
+                    (DuplexChannel) ((ConnectionBase) response.request().connection()).channel());
             return;
         }
         if (status == 404 && service.isReady(epoch) && call.destination().renamed(epoch)) {

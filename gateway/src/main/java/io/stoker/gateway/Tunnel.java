@@ -15,12 +15,18 @@ final class Tunnel {
     private final Connection connection;
     private final NetSocket caller;
     private final NetSocket replica;
+    private final DuplexChannel replicaChannel;
     private long activeAt = EventLoop.now();
     private boolean callerEnded;
     private boolean replicaEnded;
 
     /// @param connection the caller's, which ends a caller who stops reading
-    Tunnel(Connection connection, NetSocket caller, NetSocket replica) {
+    Tunnel(
+            Connection connection,
+            NetSocket caller,
+            NetSocket replica,
+            DuplexChannel replicaChannel) {
+        this.replicaChannel = replicaChannel;
         this.connection = connection;
         this.caller = caller;
         this.replica = replica;
@@ -71,7 +77,7 @@ final class Tunnel {
 
     /// Closing would reset a replica that still sends, and it would lose what it has not read.
     private void endReplicasInput() {
-        ((DuplexChannel) ((ConnectionBase) replica).channel()).shutdownOutput();
+        var _ = replicaChannel.shutdownOutput();
     }
 
     /// {@return when bytes last passed in either direction}

@@ -136,7 +136,8 @@ class WebSocketsTest {
                         request.write("ok");
                     }
                 });
-        rig.serve("voice", replica);
+        // Only the end of its input may end the replica.
+        rig.serve("voice", rules -> rules.idleMillis = 3_600_000, replica);
         try (Socket socket = open("/s/voice/ws")) {
             read(socket, "\r\n\r\n");
             socket.getOutputStream().write(new byte[200_000]);
