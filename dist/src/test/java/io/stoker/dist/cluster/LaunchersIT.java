@@ -237,6 +237,7 @@ class LaunchersIT {
                         time: {limit: 20s}
                         checkpoint: {signal: %1$s, lead: 16s, grace: 2s}
                         run: |
+                          set +e
                           srun -n1 sh lightning.sh %1$s
                           code=$?; echo "$code" >> codes; exit $code
                         """

@@ -150,7 +150,7 @@ class UpIT {
                 run: |
                   echo "${#HF_TOKEN} letters"
                   printf %s "$HF_TOKEN" > p
-                  cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | grep -c -f p
+                  cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' '\\n' | grep -c -f p || :
                   rm p
                 """);
 

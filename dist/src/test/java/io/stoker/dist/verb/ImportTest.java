@@ -108,6 +108,7 @@ class ImportTest {
                 env:
                   MODEL: "13b"
                 setup: SCRIPT
+                setupKey: []
                 run: SCRIPT
                 """);
     }
