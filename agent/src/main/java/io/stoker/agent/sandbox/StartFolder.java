@@ -4,6 +4,7 @@ import io.stoker.agent.os.EffectiveAccess;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
 import java.io.IOException;
@@ -38,6 +39,12 @@ public record StartFolder(WorkerDirectory directory, Enclosure enclosure, Option
                     127,
                     "run: %s, so '%s' is missing; send your directory with `--upload .`"
                             .formatted(missing, script.get()));
+        }
+        if (JobFeature.MAP.usedBy(job) && job.workers() > 1) {
+            throw new Program.NotRunnable(
+                    126,
+                    "map: %s, which the workers share; name one that all nodes have in `workdir`"
+                            .formatted(missing));
         }
         directory.explain(
                 missing + ", so the job starts in an empty one; `--upload .` sends yours");

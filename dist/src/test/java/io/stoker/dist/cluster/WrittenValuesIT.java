@@ -128,4 +128,22 @@ class WrittenValuesIT {
         assertThat(shell.run("queue", "set", "q", "--memory-per-gpu", "32").err())
                 .contains("32GiB");
     }
+
+    @Test
+    void aStoredSecretStaysAsItIs() throws IOException {
+        Shell.Ran set = cluster.shell().typing("$STOKER_RANK!").run("secret", "set", "PW");
+        assertThat(set.code()).as(set.err()).isZero();
+
+        Shell.Ran ran =
+                follow(
+                        "secrets: {A: PW}\nenv: {B: $STOKER_RANK!}\nprivateEnv: [B]\nrun: echo $A $B");
+
+        assertThat(ran.out()).as(ran.err()).contains("$STOKER_RANK! 0!");
+    }
+
+    @Test
+    void workersNeverShareOneRank() throws IOException {
+        assertThat(follow("run: 'true'\nworkers: 2\nenv: {RANK: 0}").err())
+                .contains("RANK would be the same");
+    }
 }

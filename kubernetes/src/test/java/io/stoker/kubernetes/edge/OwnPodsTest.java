@@ -84,6 +84,25 @@ class OwnPodsTest {
     }
 
     @Test
+    void aPodsValuesMayBeginWithStokersVariables() {
+        cluster.node("a", GPUS);
+        template("*", "team", "");
+        JobSpec plain = JobSpec.named("chat");
+        JobSpec job =
+                plain.toBuilder()
+                        .workload(new Workload.Exec(List.of("serve", "${STOKER_JOB_NAME}.log")))
+                        .launch(plain.launch().withImage("image"))
+                        .build()
+                        .withEnvironment(new TreeMap<>(Map.of("OUT", "$STOKER_QUEUE/out")));
+        cluster.ask(at -> new Command.SubmitJob(at, job, Optional.empty()));
+        cluster.settle();
+
+        JsonNode container = cluster.created.getFirst().at("/spec/containers/0");
+        assertThat(container.at("/command/1").asText()).isEqualTo("chat.log");
+        assertThat(container.get("env").toString()).contains("default/out");
+    }
+
+    @Test
     void aReplicasEngineAndItsProbesGetTheKeyThatGatewaysSend() {
         cluster.node("a", GPUS);
         template("*", "team", "");

@@ -47,13 +47,16 @@ public record VariablePrefix(String name, String rest) {
         return known + rest;
     }
 
-    /// {@return those of a job's variables that begin with one of Stoker's}
+    /// {@return those of a job's variables that begin with one of Stoker's} In an order, the names
+    /// that are still private are stored secrets, which stay as they are.
     public static SortedMap<String, String> users(JobSpec job) {
         var found = new TreeMap<String, String>();
         job.environment()
                 .forEach((name, value) -> {
                     // A reserved name may hold shell text, which its shell expands.
-                    if (of(value).isPresent() && ReservedNames.setter(name).isEmpty()) {
+                    if (of(value).isPresent()
+                            && ReservedNames.setter(name).isEmpty()
+                            && !job.privateVariables().names().contains(name)) {
                         found.put(name, value);
                     }
                 });

@@ -4,9 +4,11 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.VariablePrefix;
 import io.stoker.server.secret.VariableCipher;
 import io.stoker.server.view.ViewStore;
 import io.stoker.trust.EncryptionKeys;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -36,6 +38,7 @@ record SecretDelivery(ViewStore views, EncryptionKeys keys) implements UnaryOper
             return job;
         }
         var variables = new TreeMap<>(job.environment());
+        var literal = new ArrayList<String>();
         int chars = 0;
         for (Map.Entry<String, String> entry : job.environment().entrySet()) {
             String key = entry.getKey();
@@ -62,9 +65,14 @@ record SecretDelivery(ViewStore views, EncryptionKeys keys) implements UnaryOper
                                 .formatted(entry.getValue()));
             }
             variables.remove(key);
-            variables.put(key.substring(JobSpec.SECRET.length()), value.get());
+            String name = key.substring(JobSpec.SECRET.length());
+            variables.put(name, value.get());
+            if (VariablePrefix.of(value.get()).isPresent()) {
+                literal.add(name);
+            }
         }
-        return job.withEnvironment(variables);
+        // A name that stays private tells the node to replace nothing in its value.
+        return job.withEnvironment(variables).withPrivateVariables(PrivateVariables.named(literal));
     }
 
     /// A reason is no valid name, so every agent fails the worker and reports the text.

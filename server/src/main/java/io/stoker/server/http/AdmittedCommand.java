@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.command.CarriedJobs;
@@ -9,6 +10,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ReservedNames;
+import io.stoker.model.feature.VariablePrefix;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.server.port.Controller;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A command whose jobs have passed the checks that need this controller's settings or history.
@@ -278,10 +281,23 @@ public final class AdmittedCommand {
     }
 
     private JobSpec replacedVariables(JobSpec job) {
+        Predicate<String> fixed =
+                name ->
+                        job.environment().get(name) instanceof String value
+                                && VariablePrefix.of(value).isEmpty();
+        if (job.workers() > 1
+                && job.launch().launcher() != LaunchRules.Launcher.BATCH
+                && fixed.test("RANK")) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_FIELD,
+                            "env: RANK would be the same in all %d workers; remove it from the job's variables"
+                                    .formatted(job.workers())));
+        }
         Stream.concat(
                         GPU_VARIABLES.stream(),
                         job.workers() > 1 ? GANG_VARIABLES.stream() : Stream.empty())
-                .filter(job.environment()::containsKey)
+                .filter(fixed)
                 .forEach(name ->
                         notes.add(
                                 "env: %s replaces the value that Stoker sets for each worker; remove it from the job's variables"

@@ -121,6 +121,9 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
 
     private Reply submit(SlurmScript.Job script, String file) {
         JobFile.Accepted accepted = parse(script);
+        if (accepted.schedule().isPresent()) {
+            throw errors(List.of("schedule: sbatch inside a job makes none; use `stoker submit`"));
+        }
         JobSpec spec = accepted.spec();
         if (script.manner().testOnly()) {
             return testOnly(admit(spec));
@@ -152,8 +155,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
                     "this client does not pass on %s; upgrade it, or name them in --export"
                             .formatted(String.join(", ", withheld)));
         }
-        accepted.schedule()
-                .ifPresent(_ -> warnings.add("schedule: the job runs once; use `stoker submit`"));
+
         String kept =
                 Stream.concat(warnings.stream(), notes.stream()).collect(Collectors.joining("; "));
         long id =
