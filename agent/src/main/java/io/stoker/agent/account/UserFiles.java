@@ -115,10 +115,14 @@ public record UserFiles(Optional<Account> account) {
 
     /// Puts a new file in the place of whatever has its name, in one step.
     public void replace(Path file, String text) throws IOException {
+        replace(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public void replace(Path file, byte[] bytes) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
         access(() -> {
             Files.deleteIfExists(next);
-            Files.writeString(next, text, StandardOpenOption.CREATE_NEW);
+            Files.write(next, bytes, StandardOpenOption.CREATE_NEW);
             return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         });
     }

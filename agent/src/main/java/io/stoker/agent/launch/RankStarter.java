@@ -17,6 +17,23 @@ import java.util.stream.Collectors;
 /// let them go on ends with the highest code of all. The program's words arrive as arguments;
 /// nothing is pasted into shell text.
 public final class RankStarter {
+    /// A shell function that returns once none of these copiers has waited for its reader for 2 s.
+    /// They can then be killed without a loss, also behind a slow reader.
+    public static final String AWAIT_IDLE =
+            """
+            await_idle() {
+              _idle=0
+              while [ "$_idle" -lt 4 ]; do
+                sleep 0.5 || sleep 1
+                _idle=$((_idle + 1))
+                for _copier; do
+                  _waits=; read -r _waits < "/proc/$_copier/wchan"
+                  case $_waits in *write* | *send* | *wait_memory*) _idle=0 ;; esac
+                done
+              done
+            }
+            """;
+
     private static final String TEXT =
             """
             _pipe=$1; _stopped=$2; _grace=$3; _patient=$4; _lines=$5; _count=$6; shift 6
@@ -73,7 +90,7 @@ public final class RankStarter {
             done
             if [ -n "$_printers" ]; then
               # What ranks left running may keep their output open for ever.
-              [ -e "$_stopped" ] || (sleep 2; kill -KILL $_printers) >/dev/null 2>&1 &
+              [ -e "$_stopped" ] || (await_idle $_printers; kill -KILL $_printers) >/dev/null 2>&1 &
               wait $_printers 2>/dev/null
             fi
             exit "$worst"
@@ -123,7 +140,7 @@ public final class RankStarter {
         command.add(manner.lines().name().toLowerCase(Locale.ROOT));
         command.add(Integer.toString(ranks.size()));
         ranks.forEach((rank, variables) -> command.add(rank + " " + words(variables)));
-        return ShellFragment.supervising("ranks", TEXT, command.toArray());
+        return ShellFragment.supervising("ranks", AWAIT_IDLE + TEXT, command.toArray());
     }
 
     private static String words(SortedMap<String, String> variables) {

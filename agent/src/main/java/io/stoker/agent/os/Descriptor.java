@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
+import java.util.List;
 
 /// A file descriptor from `open(2)`, with the flags that Java's file API lacks.
 public record Descriptor(int number) implements AutoCloseable {
@@ -18,6 +20,14 @@ public record Descriptor(int number) implements AutoCloseable {
     private static final int PATH_ONLY = 0x200000;
 
     private static final int MEMFD_CLOSE_ON_EXEC = 0x1;
+    private static final int SPLICE_NON_BLOCKING = 0x2;
+    private static final int OWNER_ONLY = 0600;
+
+    // Of poll.h.
+    private static final long POLL_ENTRY_BYTES = 8;
+    private static final short READABLE = 0x1;
+
+    private static final long MAX_PIPE_BYTES = 1 << 20;
 
     private static final MethodHandle OPEN =
             Libc.function(
@@ -45,6 +55,95 @@ public record Descriptor(int number) implements AutoCloseable {
     private static final MethodHandle CLOSE =
             Libc.function(
                     "close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+
+    /// Made at their first use: few workers have pipes.
+    private static final class PipeCalls {
+        static final MethodHandle MKFIFO =
+                Libc.function(
+                        "mkfifo",
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT));
+        static final MethodHandle POLL =
+                Libc.function(
+                        "poll",
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.ADDRESS,
+                                ValueLayout.JAVA_LONG,
+                                ValueLayout.JAVA_INT));
+        static final MethodHandle SPLICE =
+                Libc.function(
+                        "splice",
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_LONG,
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.ADDRESS,
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.ADDRESS,
+                                ValueLayout.JAVA_LONG,
+                                ValueLayout.JAVA_INT));
+
+        private PipeCalls() {}
+    }
+
+    /// Makes a named pipe that only its owner can open.
+    public static void createPipe(Path pipe) throws IOException {
+        int failed;
+        try (Arena arena = Arena.ofConfined()) {
+            failed =
+                    (int)
+                            PipeCalls.MKFIFO.invokeExact(
+                                    arena.allocateFrom(pipe.toString()), OWNER_ONLY);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("mkfifo(3) threw", unexpected);
+        }
+        if (failed != 0) {
+            throw new IOException("mkfifo(3) cannot make " + pipe);
+        }
+    }
+
+    /// {@return whether one of these pipes has bytes, at the latest after this time}
+    public static boolean awaitReadable(List<Descriptor> pipes, int millis) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment entries = arena.allocate(POLL_ENTRY_BYTES * pipes.size(), Integer.BYTES);
+            for (int i = 0; i < pipes.size(); i++) {
+                entries.set(ValueLayout.JAVA_INT, i * POLL_ENTRY_BYTES, pipes.get(i).number);
+                entries.set(ValueLayout.JAVA_SHORT, i * POLL_ENTRY_BYTES + Integer.BYTES, READABLE);
+            }
+            return (int) PipeCalls.POLL.invokeExact(entries, (long) pipes.size(), millis) > 0;
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("poll(2) threw", unexpected);
+        }
+    }
+
+    /// Moves what this pipe holds into a file, with `splice(2)`.
+    ///
+    /// @return the number of bytes
+    public long moveTo(Path file, long offset) throws IOException {
+        if (!awaitReadable(List.of(this), 0)) {
+            return 0;
+        }
+        long bytes;
+        Descriptor target = open(file, READ_WRITE);
+        try (target;
+                Arena arena = Arena.ofConfined()) {
+            bytes =
+                    (long)
+                            PipeCalls.SPLICE.invokeExact(
+                                    number,
+                                    MemorySegment.NULL,
+                                    target.number,
+                                    arena.allocateFrom(ValueLayout.JAVA_LONG, offset),
+                                    MAX_PIPE_BYTES,
+                                    SPLICE_NON_BLOCKING);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("splice(2) threw", unexpected);
+        }
+        if (bytes < 0 && awaitReadable(List.of(this), 0)) {
+            throw new IOException(file + " cannot be written; check the disk");
+        }
+        return Math.max(0, bytes);
+    }
 
     /// Holds a file without opening it, so that it can be inspected and then opened by [#path].
     public static Descriptor hold(Path file) throws IOException {

@@ -5,6 +5,7 @@ import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.BlockingCall;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.ResultSync;
@@ -46,9 +47,13 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         if (spec.get().bootId().equals(bootId) || directory.exitCode().isPresent()) {
             input.abandon();
         }
+
         Cell cell = cgroups.find(key.directoryName());
         Supplier<WorkerExit> end =
-                () -> Ends.of(directory, spec.get(), cell, Optional.empty(), _ -> {});
+                () -> {
+                    WorkerPipes.recover(directory);
+                    return Ends.of(directory, spec.get(), cell, Optional.empty(), _ -> {});
+                };
         if (!spec.get().bootId().equals(bootId)) {
             // The journal would have its end if its results had been synced.
             if (directory.exitCode().equals(Optional.of(0))) {

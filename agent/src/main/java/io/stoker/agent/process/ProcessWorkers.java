@@ -18,6 +18,7 @@ import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.os.Trees;
+import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
@@ -167,6 +168,9 @@ public final class ProcessWorkers implements AutoCloseable {
                                 containers,
                                 probes,
                                 attachments,
+                                new WorkerPipes(
+                                        directories.workers(),
+                                        (key, why) -> access().kill(key, why)),
                                 uploads,
                                 new NodeInputs(directories),
                                 new SetupCache(directories),
@@ -323,6 +327,7 @@ public final class ProcessWorkers implements AutoCloseable {
             case Adoption.Fate.Alive(LiveWorker found) -> {
                 stops.resume(found);
                 attachments.adopt(key, found.directory());
+                access.pipes().adopt(key);
                 enter(key, found);
                 adopted.put(key, found);
                 starts.adopt(key);
@@ -403,7 +408,7 @@ public final class ProcessWorkers implements AutoCloseable {
             silence.look(now(), live);
             use.look(now(), live);
             disk.look(now(), live);
-            attachments.closeUnclaimed();
+            access.pipes().expire();
         } catch (RuntimeException unexpected) {
             LOG.warn("the check for hung workers failed", unexpected);
         }
@@ -438,6 +443,7 @@ public final class ProcessWorkers implements AutoCloseable {
     }
 
     private void finish(WorkerKey key, LiveWorker worker) {
+        attempt(key, () -> access.pipes().drain(key));
         Optional<Integer> status = worker.child().map(child -> child.code().join());
         WorkerExit exit =
                 starts.takeAborted(key)
@@ -520,5 +526,6 @@ public final class ProcessWorkers implements AutoCloseable {
         gangWriters.shutdown();
         stopPoller.shutdown();
         probes.close();
+        access.pipes().close();
     }
 }

@@ -11,6 +11,7 @@ import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Pty;
 import io.stoker.agent.os.Spawn;
+import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
@@ -19,7 +20,6 @@ import io.stoker.agent.sandbox.PrivateText;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.start.Attachments;
 import io.stoker.agent.start.Launcher;
-import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -100,8 +100,8 @@ public final class WorkerAccess {
         return attachments;
     }
 
-    public Optional<PartialInput> partialInput(WorkerKey key) {
-        return workers.apply(key).map(worker -> new PartialInput(worker.directory()));
+    public WorkerPipes pipes() {
+        return launcher.node().pipes();
     }
 
     /// {@return whether a worker runs and has not been told to stop}

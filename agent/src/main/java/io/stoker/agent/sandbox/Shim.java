@@ -17,6 +17,10 @@ import java.util.List;
 /// sets before the program starts begin with `_`, here and in the other wrappers: a shell would
 /// overwrite an exported `dir` or `log` of the job.
 ///
+/// If a client is attached, the shim holds the worker's pipes open: see `agent.pipe`. At the end it
+/// saves what they still hold, in case no agent is there to read it. A wrapper's own messages
+/// belong on standard error, which that client keeps apart from the program's output.
+///
 /// During a stop, other processes may still be saving when the program ends. The shim then writes
 /// `code` instead of `exit` and pauses until [StopSignals] kills it. While it exists, the group id
 /// cannot be reused, and the lease guard and a new agent treat the worker as running.
@@ -36,14 +40,29 @@ public final class Shim {
             if [ -n "$_latest" ] && read -r _up _ < /proc/uptime && [ "${_up%.*}" -ge "$_latest" ]; then
               set -- /bin/sh -c 'echo "stoker: the start was blocked for longer than the lease" >&2; exit 126'
             fi
+            if [ -p "$_dir/stdin/release" ]; then (
+              trap '' HUP INT QUIT TERM USR1 USR2 ALRM
+              exec 6<>"$_dir/stdin/release" 7<>"$_dir/stdin/pipe"
+              read -r _ <&6 &
+            ) fi
+            _pipes=
+            if [ -p "$_dir/pipes/out" ]; then _pipes=out; exec 8<>"$_dir/pipes/out" 9>&8; fi
+            if [ -p "$_dir/pipes/err" ]; then _pipes='out err'; exec 9<>"$_dir/pipes/err"; fi
             _stop=
             trap : HUP INT QUIT USR1 USR2 ALRM
             trap _stop=1 TERM
-            if [ -z "$_stop" ]; then "$@"; code=$?; else code=143; fi
+            if [ -n "$_stop" ]; then code=143
+            elif [ -n "$_pipes" ]; then (exec "$@" >&8 2>&9 8>&- 9>&-); code=$?
+            else "$@"; code=$?
+            fi
             times > "$_dir/cpu"
             if [ -n "$_stop" ] || [ -e "$_dir/stopped" ]; then
               printf '%s\\n' "$code" > "$_dir/code" && while :; do kill -STOP $$; done
             fi
+            for _pipe in $_pipes; do
+              _pipe=$_dir/pipes/$_pipe
+              command -p dd if="$_pipe" of="$_pipe.rest" iflag=nonblock bs=1M count=1 2>/dev/null
+            done
             { read -r _boot < /proc/sys/kernel/random/boot_id && read -r _up _ < /proc/uptime &&
               echo "$_boot $_up $code" > "$_dir/ended"; } 2>/dev/null
             printf '%s\\n' "$code" > "$_dir/exit" || command -p ln -s "$code" "$_dir/exit-link"

@@ -35,6 +35,10 @@ record Ask(
     /// More than Linux lets a program be started with.
     private static final int MOST_BYTES = 8 << 20;
 
+    // Of sys/stat.h.
+    private static final int FILE_TYPE = 0170000;
+    private static final int PIPE = 0010000;
+
     Ask {
         words = List.copyOf(words);
         environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
@@ -145,12 +149,12 @@ record Ask(
         }
     }
 
-    /// {@return whether the command's output is an unnamed pipe, as in `srun ... | sort`}
+    /// {@return whether the command's output is a pipe, as in `srun ... | sort`}
     boolean printsIntoPipe() {
         Path output = Path.of("/proc", Long.toString(pid()), "fd", "1");
         try {
             return files.access(
-                    () -> Files.readSymbolicLink(output).toString().startsWith("pipe:"));
+                    () -> ((int) Files.getAttribute(output, "unix:mode") & FILE_TYPE) == PIPE);
         } catch (IOException closed) {
             return false;
         }

@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.spec.slurm.SlurmOptions;
 import java.io.IOException;
@@ -21,8 +22,7 @@ import java.util.stream.Stream;
 /// only it shares its place in a file with the script around it.
 ///
 /// Its standard input stays open as descriptor 9. On `stream` it copies that into the pipe `in`; on
-/// `spool` it first collects the beginning in `input`, as [StepInput] needs it. Signals for the
-/// tasks are noted in `signals`.
+/// `spool` it cuts it into [InputPieces]. Signals for the tasks are noted in `signals`.
 final class CommandShim {
 
     static final List<String> NAMES =
@@ -65,12 +65,12 @@ final class CommandShim {
               cat <&7 >&2 3>&- 4<&- 5<&- 6>&- 7<&- 8>&- & err=$!
               exec 7<&-
               for signal in USR1 USR2 ALRM; do trap "echo $signal >> \\"\\$ask/signals\\"" $signal; done
-              if [ -e /proc/$$/fd/0 ] && [ ! -c /proc/$$/fd/0 ]; then mkfifo "$ask.new/in" || exit 1; fi
+              if [ -e /proc/$$/fd/0 ] && [ ! -t 0 ] && [ ! /proc/$$/fd/0 -ef /dev/null ]; then mkfifo "$ask.new/in" || exit 1; fi
             fi
             [ -e /proc/$$/fd/0 ] || exec </dev/null
             exec 9<&0
             feed=
-            spool() { head -c SPOOL_BYTES > "$ask/input"; : > "$ask/spooled"; exec cat "$ask/input" -; }
+            SHELL_FUNCTIONS
             # From file to file, cat uses copy_file_range, which can overwrite other writers.
             show() { [ -e "$ask/$1" ] && [ ! -s "$ask/$1" ] || cat | cat; }
             trap ': > "$ask/cancel"' HUP INT QUIT TERM
@@ -78,14 +78,14 @@ final class CommandShim {
             while :; do
               read -r word code <&3 || continue
               case $word in
-                stream) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; exec cat <&9 > "$ask/in") & feed=$! ;;
-                spool) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; spool <&9 | cat > "$ask/in") & feed=$! ;;
+                stream) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; exec cat <&9 > "$ask/in" 7> "$ask/opened") & feed=$! ;;
+                spool) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; spool 7<>"$ask/in") & feed=$! ;;
               esac
               rm -f "$ask/shown"
               if [ "$word" = end ] && [ "$name" = srun ]; then
                 # What has been written is shown; a process that left its step may keep its output open.
                 exec 6>&- 8>&-
-                { sleep 2; kill "$out" "$err"; } >/dev/null 2>&1 3>&- & late=$!
+                { await_idle "$out" "$err"; kill "$out" "$err"; } >/dev/null 2>&1 3>&- & late=$!
                 wait "$out" "$err"
                 kill "$late" 2>/dev/null
               fi
@@ -100,7 +100,7 @@ final class CommandShim {
             rm -rf "$ask/words" "$ask"
             exit "$code"
             """
-                    .replace("SPOOL_BYTES", Integer.toString(StepInput.MAX_BYTES + 1));
+                    .replace("SHELL_FUNCTIONS\n", InputPieces.CUT + RankStarter.AWAIT_IDLE);
 
     private CommandShim() {}
 

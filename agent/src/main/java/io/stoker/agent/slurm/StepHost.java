@@ -7,6 +7,7 @@ import io.stoker.agent.launch.RankStarter.Lines;
 import io.stoker.agent.process.StepProcesses;
 import io.stoker.agent.process.StepProcesses.NotStarted;
 import io.stoker.agent.process.StepProcesses.Part;
+import io.stoker.protocol.proto.StepInputPieces;
 import io.stoker.protocol.proto.StepLook;
 import io.stoker.protocol.proto.StepPrinted;
 import io.stoker.protocol.proto.StepSignal;
@@ -35,6 +36,7 @@ final class StepHost {
                     "/bin/sh",
                     "-c",
                     BatchScript.PROLOGUE
+                            + PartInput.OPEN
                             + """
                             [ -z "$STOKER_OUTPUT" ] || exec >>"$(printf %b "$STOKER_OUTPUT")" 2>&1
                             [ -z "$STOKER_ERROR" ] || exec 2>>"$(printf %b "$STOKER_ERROR")"
@@ -116,7 +118,10 @@ final class StepHost {
         List<String> taken = List.copyOf(devices.subList(0, order.getGpus()));
         try {
             processes.start(key, step, part(key, step, order, own.get(), taken, caller));
-            return standing(StepStanding.State.RUNNING);
+            if (order.getInputFollows()) {
+                input(key, step).begin(order);
+            }
+            return withInput(key, step, standing(StepStanding.State.RUNNING));
         } catch (NotStarted notStarted) {
             return ended(notStarted.code, String.valueOf(notStarted.getMessage()));
         } catch (IOException | IllegalArgumentException failed) {
@@ -148,7 +153,7 @@ final class StepHost {
                 new ArrayList<>(order.getArgvList()),
                 variables,
                 there ? asked : processes.workingDirectory(key).orElseThrow(),
-                StepVariables.ofTasks(order, variables, folder.resolve(StepProcesses.INPUT)),
+                StepVariables.ofTasks(order, variables, folder),
                 order.getGoOn() ? -1 : order.getGraceMillis(),
                 order.getLabel()
                         ? Lines.LABELLED
@@ -163,7 +168,31 @@ final class StepHost {
 
     /// {@return how a part stands}
     StepStanding look(WorkerKey key, int step) {
-        return mpi.look(key, step, lookAtTasks(key, step));
+        return withInput(key, step, mpi.look(key, step, lookAtTasks(key, step)));
+    }
+
+    /// Gives a part more of the input that follows it.
+    void feed(WorkerKey key, int step, StepInputPieces pieces) throws IOException {
+        input(key, step).store(pieces);
+    }
+
+    private PartInput input(WorkerKey key, int step) throws IOException {
+        return new PartInput(
+                processes
+                        .folder(key, step)
+                        .orElseThrow(() -> new IOException("the worker has ended")),
+                processes.files(key));
+    }
+
+    private StepStanding withInput(WorkerKey key, int step, StepStanding standing) {
+        try {
+            return input(key, step)
+                    .standing()
+                    .map(input -> standing.toBuilder().setInput(input).build())
+                    .orElse(standing);
+        } catch (IOException ended) {
+            return standing;
+        }
     }
 
     private StepStanding lookAtTasks(WorkerKey key, int step) {
@@ -180,6 +209,9 @@ final class StepHost {
     /// {@return how a part stands, with what it printed since it was last looked at; nothing where
     /// that is not relayed, or where it ended before it could print}
     StepStanding look(WorkerKey key, int step, StepLook look) throws IOException {
+        if (look.hasInput() && processes.folder(key, step).isPresent()) {
+            feed(key, step, look.getInput());
+        }
         StepStanding now = look(key, step);
         Optional<Path> folder = processes.folder(key, step);
         if (folder.isEmpty()) {

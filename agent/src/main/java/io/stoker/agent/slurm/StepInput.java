@@ -3,7 +3,6 @@ package io.stoker.agent.slurm;
 import com.google.protobuf.ByteString;
 import io.stoker.protocol.proto.StepStart;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -11,15 +10,18 @@ import java.util.Optional;
 /// What the tasks of a step read. As under Slurm, each gets the standard input of `srun`, unless
 /// `--input` says otherwise.
 ///
-/// A single reader on the script's worker reads a stream. For others the input is collected first
-/// and sent with the step. If it is too long or too slow for that, the first task alone reads it.
+/// A single reader on the script's worker reads a stream. For others the command cuts its input
+/// into pieces. A short input is sent with the step, and any other follows it: see [StepFeed].
 final class StepInput {
 
-    /// Longest input that several tasks, or tasks on other workers, can get.
-    static final int MAX_BYTES = 1 << 20;
+    /// Longest input that is sent with the step.
+    private static final int MAX_BYTES = 1 << 20;
 
     /// How long the start of a step waits for the end of such an input.
-    private static final long TIMEOUT_MILLIS = 5_000;
+    private static final long TIMEOUT_MILLIS = 250;
+
+    /// Tells a later agent that the input follows the step.
+    private static final String STREAMED = "streamed";
 
     private StepInput() {}
 
@@ -36,36 +38,25 @@ final class StepInput {
         if (mode.equalsIgnoreCase("none") || !ask.files().exists(pipe)) {
             return Optional.of(StepStart.getDefaultInstance());
         }
-        String stream = pipe.toString().replace("%", "%%");
         boolean local = request.tasks().getOrDefault(0, List.of()).contains(input.getInputTask());
         if (local && (input.hasInputTask() || request.taskCount() == 1)) {
             ask.feed("stream");
-            return Optional.of(input.setInputFile(stream).build());
+            return Optional.of(input.setInputFile(pipe.toString().replace("%", "%%")).build());
         }
         ask.feed("spool");
-        Path spool = ask.folder().resolve("input");
-        boolean spooled =
-                ask.files().exists(ask.folder().resolve("spooled"))
-                        && ask.files().test(spool, Files::isRegularFile);
-        if (spooled && ask.files().access(() -> Files.size(spool)) <= MAX_BYTES) {
-            return Optional.of(
-                    input.setInputData(ByteString.copyFrom(ask.files().read(spool, MAX_BYTES)))
-                            .build());
+        if (ask.noted(STREAMED).isEmpty()) {
+            var pieces = new InputPieces(ask.folder(), ask.files());
+            List<ByteString> all = pieces.complete(0, InputPieces.WINDOW, MAX_BYTES + 1);
+            ByteString whole = ByteString.copyFrom(all);
+            if (!all.isEmpty() && all.getLast().isEmpty() && whole.size() <= MAX_BYTES) {
+                return Optional.of(input.setInputData(whole).build());
+            }
+            long askedAt = ask.files().modifiedAt(ask.folder().resolve("fed")).toMillis();
+            if (System.currentTimeMillis() - askedAt < TIMEOUT_MILLIS) {
+                return Optional.empty();
+            }
+            ask.note(STREAMED, List.of(1L));
         }
-        long askedAt = ask.files().modifiedAt(ask.folder().resolve("fed")).toMillis();
-        if (!spooled && System.currentTimeMillis() - askedAt < TIMEOUT_MILLIS) {
-            return Optional.empty();
-        }
-        ask.show(
-                "",
-                "srun: warning: standard input did not end within %d MiB and %d s, so %s reads it; use --input=FILE%n"
-                        .formatted(
-                                MAX_BYTES >> 20,
-                                TIMEOUT_MILLIS / 1_000,
-                                local ? "only task 0" : "no task"));
-        return Optional.of(
-                local
-                        ? input.setInputTask(0).setInputFile(stream).build()
-                        : StepStart.getDefaultInstance());
+        return Optional.of(input.setInputFollows(true).build());
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.text.HostList;
 import io.stoker.protocol.gang.PackedSteps;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.MpiStanding;
+import io.stoker.protocol.proto.StepInputPieces;
 import io.stoker.protocol.proto.StepLook;
 import io.stoker.protocol.proto.StepPrinted;
 import io.stoker.protocol.proto.StepSignal;
@@ -71,6 +72,7 @@ final class StepRun {
     private final long limitMillis;
     private final SortedMap<Integer, Part> parts = new TreeMap<>();
     private final StepHost host;
+    private final StepFeed feed;
     private final Predicate<WorkerKey> here;
     private final Consumer<GangWord> gang;
 
@@ -88,7 +90,7 @@ final class StepRun {
     /// Of the first part's MPI server, which the other parts need to start.
     private String contact = "";
 
-    private boolean mpiFailed;
+    private boolean failed;
     private boolean mpiWarned;
     private long runsSince = Long.MAX_VALUE;
 
@@ -114,6 +116,7 @@ final class StepRun {
         this.limitMillis = plan.limitMillis();
         this.forwarded = ask.noted("forwarded").stream().findFirst().orElse(0L).intValue();
         this.host = host;
+        this.feed = new StepFeed(ask, plan.parts());
         this.here = here;
         this.gang = gang;
         this.fetchesOwn =
@@ -147,6 +150,10 @@ final class StepRun {
         if ((gone || ask.cancelled()) && killAt == Long.MAX_VALUE) {
             stop(now);
         }
+        feed.releaseReader();
+        if (killAt == Long.MAX_VALUE && feed.isBroken()) {
+            fail(now, 1, "its standard input could not be read to the end");
+        }
         if (parts.values().stream().allMatch(part -> part.runs || part.ended)) {
             runsSince = Math.min(runsSince, now);
             forwardSignals();
@@ -165,7 +172,7 @@ final class StepRun {
             return gone && now >= killAt;
         }
         int worst = parts.values().stream().mapToInt(part -> part.code).max().orElse(0);
-        ask.end((endsTogether || mpiFailed) && firstBad != 0 ? firstBad : worst, "", "");
+        ask.end((endsTogether || failed) && firstBad != 0 ? firstBad : worst, "", "");
         return true;
     }
 
@@ -206,10 +213,15 @@ final class StepRun {
             if (kill) {
                 host.stop(worker, step, true);
             }
+            if (part.runs
+                    && feed.next(now, rank, Integer.MAX_VALUE).orElse(null)
+                            instanceof StepInputPieces pieces) {
+                host.feed(worker, step, pieces);
+            }
             StepStanding standing =
                     part.runs
                             ? fetchesOwn
-                                    ? host.look(worker, step, look(part))
+                                    ? host.look(worker, step, look(part).build())
                                     : host.look(worker, step)
                             : host.start(
                                     worker,
@@ -219,14 +231,21 @@ final class StepRun {
             heard(now, rank, standing);
         } else if (now >= part.sayAt
                         && (part.runs || part.unanswered > 0 || inFlight < MAX_IN_FLIGHT)
-                || kill) {
+                || kill
+                || part.runs && feed.isDue(now, rank)) {
             part.sayAt = now + (part.runs ? part.lookMillis : startPauseMillis(part));
             GangWord.Builder word = word(rank);
             if (kill) {
                 gang.accept(word.setStop(StepStop.newBuilder().setKill(true)).build());
             }
-            gang.accept(
-                    part.runs ? word.setLook(look(part)).build() : word.setStart(order).build());
+            if (part.runs) {
+                StepLook.Builder look = look(part);
+                feed.next(now, rank, StepFeed.REMOTE_BYTES).ifPresent(look::setInput);
+                word.setLook(look);
+            } else {
+                word.setStart(order);
+            }
+            gang.accept(word.build());
         }
     }
 
@@ -237,11 +256,8 @@ final class StepRun {
         return Math.min(LOOK_AGAIN_MILLIS, part.unanswered * ASK_AGAIN_MILLIS);
     }
 
-    private static StepLook look(Part part) {
-        return StepLook.newBuilder()
-                .setOutputFrom(part.outputFrom)
-                .setErrorsFrom(part.errorsFrom)
-                .build();
+    private static StepLook.Builder look(Part part) {
+        return StepLook.newBuilder().setOutputFrom(part.outputFrom).setErrorsFrom(part.errorsFrom);
     }
 
     /// Takes what a worker's agent said of its part.
@@ -274,6 +290,16 @@ final class StepRun {
             }
             case ENDED -> part.runs = true;
         }
+        if (!feed.heard(now, rank, standing) && killAt == Long.MAX_VALUE) {
+            fail(
+                    now,
+                    1,
+                    part.host
+                            + ": its agent is too old for a long or slow standard input; upgrade it, or use --input=FILE");
+        }
+        if (standing.getState() == StepStanding.State.ENDED) {
+            feed.forget(rank);
+        }
         if (part.order.hasMpi()) {
             heardOfMpi(now, part, standing);
         }
@@ -299,11 +325,11 @@ final class StepRun {
             return;
         }
         if (mpi.getCode() != 0) {
-            failMpi(now, mpi.getCode(), mpi.getMessage());
+            fail(now, mpi.getCode(), mpi.getMessage());
         } else if (!standing.hasMpi()
                 && standing.getMessage().isEmpty()
                 && standing.getState() != StepStanding.State.UNKNOWN) {
-            failMpi(
+            fail(
                     now,
                     1,
                     part.host
@@ -314,9 +340,9 @@ final class StepRun {
         }
     }
 
-    private void failMpi(long now, int code, String cause) throws IOException {
+    private void fail(long now, int code, String cause) throws IOException {
         ask.show("", "srun: error: %s%n".formatted(cause));
-        mpiFailed = true;
+        failed = true;
         firstBad = code;
         stop(now);
     }
@@ -355,7 +381,7 @@ final class StepRun {
     private void end(long now, Part part, int code, String message) throws IOException {
         part.ended = true;
         part.code = code;
-        if (code == 0 || mpiFailed) {
+        if (code == 0 || failed) {
             return;
         }
         ask.show(
@@ -367,8 +393,8 @@ final class StepRun {
         if (killAt == Long.MAX_VALUE) {
             firstBad = code;
             // The other parts would wait for one that never had a server.
-            mpiFailed = part.order.hasMpi() && (!message.isEmpty() || contact.isEmpty());
-            if (endsTogether || mpiFailed) {
+            failed = part.order.hasMpi() && (!message.isEmpty() || contact.isEmpty());
+            if (endsTogether || failed) {
                 stop(now);
             }
         }

@@ -4,6 +4,7 @@ import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.FilePattern;
 import io.stoker.agent.launch.OwnName;
 import io.stoker.agent.launch.SlurmVariables;
+import io.stoker.agent.process.StepProcesses;
 import io.stoker.agent.setup.DownloadCaches;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.model.text.HostList;
@@ -173,9 +174,9 @@ final class StepVariables {
     /// {@return what tells the tasks of a part from each other, by their numbers}
     ///
     /// @param all the part's variables
-    /// @param data the file that holds the part's input, where it came with the part
+    /// @param folder the part's, which holds the input that was sent
     static SortedMap<Integer, SortedMap<String, String>> ofTasks(
-            StepStart part, Map<String, String> all, Path data) {
+            StepStart part, Map<String, String> all, Path folder) {
         SortedMap<Integer, SortedMap<String, String>> tasks = new TreeMap<>();
         List<String> devices = list(all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
         for (int i = 0; i < part.getTasksCount(); i++) {
@@ -196,11 +197,14 @@ final class StepVariables {
             }
             Map<String, String> fields = new TreeMap<>(all);
             fields.putAll(own);
-            if (!part.hasInputTask() || part.getInputTask() == part.getTasks(i)) {
+            boolean reads = !part.hasInputTask() || part.getInputTask() == part.getTasks(i);
+            if (reads && part.getInputFollows()) {
+                own.put(PartInput.VARIABLE, escaped(PartInput.folder(folder).toString()));
+            } else if (reads) {
                 own.put(
                         "STOKER_INPUT",
                         part.hasInputData()
-                                ? escaped(data.toString())
+                                ? escaped(folder.resolve(StepProcesses.INPUT).toString())
                                 : file(part.getInputFile(), fields));
             }
             own.put("STOKER_OUTPUT", file(part.getOutput(), fields));

@@ -53,6 +53,7 @@ public final class Launcher {
         return List.of(
                 new NetworkSteps.MeetingPort(node.gangs()),
                 new OwnFolderSteps.Directory(node.bootId()),
+                new OwnFolderSteps.Pipes(node.pipes()),
                 new OwnFolderSteps.ShortTemporary(),
                 new NetworkSteps.Gang(node.gangs()),
                 new UserSteps.Account(node),
@@ -149,7 +150,7 @@ public final class Launcher {
                                 spec.memoryMib(),
                                 launch.cell.joins(),
                                 launch.scriptContainer.export().apply(argv));
-        Path input = node.attachments().input(launch.key, launch.order, directory);
+        Path input = node.pipes().input(launch.key);
         long latestUptimeMillis = ProcessStat.uptimeMillis() + launch.start.commit();
         Spawn.Child child =
                 node.enclosure()

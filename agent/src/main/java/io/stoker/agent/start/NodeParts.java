@@ -5,6 +5,7 @@ import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.files.NodeUploads;
+import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
@@ -31,6 +32,7 @@ public record NodeParts(
         BatchContainers batchContainers,
         ReplicaProbes probes,
         Attachments attachments,
+        WorkerPipes pipes,
         NodeUploads uploads,
         NodeInputs inputs,
         SetupCache setups,

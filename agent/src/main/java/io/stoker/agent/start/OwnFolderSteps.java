@@ -4,11 +4,14 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.launch.HostFile;
 import io.stoker.agent.launch.LongVariables;
+import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.sandbox.Bind;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.interactive.Streams;
+import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -39,6 +42,28 @@ final class OwnFolderSteps {
             directory.create(launch.stored(bootId));
             directory.user(launch.job().user());
             DiskNote.of(directory).begin(launch.order.allocation().scratchMib());
+        }
+    }
+
+    /// Comes early, so that a client also hears why a start has failed.
+    record Pipes(WorkerPipes pipes) implements LaunchStep {
+
+        @Override
+        public String name() {
+            return "its standard streams";
+        }
+
+        @Override
+        public void setUp(Launch launch) throws IOException {
+            Order.StartWorker order = launch.order;
+            if (!order.joinsSurvivors() && order.gang().rankOf(launch.key.rank()) == 0) {
+                pipes.create(launch.key, Streams.of(launch.job().labels()));
+            }
+        }
+
+        @Override
+        public void cleanUp(WorkerKey key, WorkerDirectory worker) {
+            pipes.end(key);
         }
     }
 

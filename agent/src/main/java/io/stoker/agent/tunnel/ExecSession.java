@@ -53,7 +53,7 @@ record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable 
         List<String> words = frames.read().words();
         List<String> argv = words.subList(COMMAND, words.size());
         Optional<OutputStream> job =
-                words.get(3).isEmpty() ? Optional.empty() : workers.attachments().claimInput(key);
+                words.get(3).isEmpty() ? Optional.empty() : workers.pipes().claimInput(key);
         frames.onClose(() ->
                 job.ifPresent(
                         input -> new Duplex(InputStream.nullInputStream(), input, input).close()));

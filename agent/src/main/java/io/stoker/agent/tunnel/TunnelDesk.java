@@ -7,7 +7,6 @@ import io.grpc.stub.ClientResponseObserver;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.WorkerAccess;
 import io.stoker.agent.use.GpuMeters;
-import io.stoker.agent.workdir.PartialInput;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Periodic;
@@ -16,16 +15,12 @@ import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.OpenTunnel;
 import io.stoker.protocol.proto.TunnelBytes;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +73,8 @@ public final class TunnelDesk implements AutoCloseable {
         try {
             switch (request.getKind()) {
                 case "exec" -> new ExecSession(workers, key, frames, used).run();
-                case "stdin" -> input(key, frames, used);
+                case "stdin" -> workers.pipes().receiveInput(key, frames, used);
+                case "stdout" -> workers.pipes().sendOutput(key, frames);
                 case "files" -> workers.outputs().send(key, request.getArgument(), frames);
                 case "list-outputs" ->
                         frames.write(
@@ -100,38 +96,6 @@ public final class TunnelDesk implements AutoCloseable {
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException failed) {
             frames.write(Frames.Type.FAILED, String.valueOf(failed.getMessage()));
         }
-    }
-
-    private void input(WorkerKey key, Frames frames, Runnable used) throws IOException {
-        OutputStream input =
-                workers.attachments()
-                        .claimInput(key)
-                        .orElseThrow(() -> new IOException("the job waits for no input"));
-        AtomicBoolean partial = new AtomicBoolean();
-        Optional<PartialInput> mark = workers.partialInput(key);
-        // On close, because a write blocks for as long as the program does not read.
-        frames.onClose(() -> {
-            // First: the program would take the end of the pipe for the end of its input.
-            if (partial.get()) {
-                workers.kill(key, "killed: the connection was lost in the middle of its input");
-            }
-            new Duplex(InputStream.nullInputStream(), input, input).close();
-        });
-        for (Frames.Frame frame = frames.read();
-                frame.type() == Frames.Type.DATA;
-                frame = frames.read()) {
-            used.run();
-            if (!partial.getAndSet(true) && mark.isPresent()) {
-                mark.get().begin();
-            }
-            input.write(frame.bytes());
-        }
-        partial.set(false);
-        if (mark.isPresent()) {
-            mark.get().complete();
-        }
-        input.close();
-        frames.write(Frames.Type.EXIT, "0");
     }
 
     /// {@return a call for the upload of a job}

@@ -37,6 +37,7 @@ import java.util.function.Function;
 /// | `starting` | agent, worker | whether the program is yet to run: see [StartMarker] |
 /// | `stdout.log` | worker | stdout and stderr |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
+/// | `stdin/`, `pipes/` | agent, shim | the streams of an attached client: see `agent.pipe` |
 /// | `exit` | shim | the exit code and a line end |
 /// | `ended` | shim, guard, agent | when it exited: see [ExitTime] |
 /// | `code` | shim | the exit code during a stop, while other processes may still run |
@@ -98,6 +99,16 @@ public record WorkerDirectory(Path path) {
 
     public Path log() {
         return path.resolve("stdout.log");
+    }
+
+    /// {@return the folder of its output's pipes, if a client reads them: see `agent.pipe`}
+    public Path pipes() {
+        return path.resolve("pipes");
+    }
+
+    /// {@return the lines of [#explain] for that client}
+    public Path notes() {
+        return pipes().resolve("notes");
     }
 
     public Path work() {
@@ -405,14 +416,15 @@ public record WorkerDirectory(Path path) {
         return read("stopped", Cause::valueOf);
     }
 
-    /// Adds a line of the agent's own to the log, for whoever wonders why there is nothing else.
+    /// Adds a line of the agent's own to the log, for whoever wonders why there is nothing else. A
+    /// client that reads the worker's pipes prints it on standard error.
     public void explain(String line) {
+        byte[] bytes = ("stoker: " + line + "\n").getBytes(StandardCharsets.UTF_8);
         try {
-            Files.write(
-                    log(),
-                    ("stoker: " + line + "\n").getBytes(StandardCharsets.UTF_8),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
+            Files.write(log(), bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            if (Files.isRegularFile(notes())) {
+                Files.write(notes(), bytes, StandardOpenOption.APPEND);
+            }
         } catch (IOException noLog) {
             // The same words are in the worker's exit message.
         }

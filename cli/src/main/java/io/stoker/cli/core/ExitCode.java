@@ -35,5 +35,8 @@ public final class ExitCode {
     /// Ctrl-C ended it; what there was by then has been written.
     public static final int INTERRUPTED = 130;
 
+    /// Standard output took nothing more, as after SIGPIPE.
+    public static final int BROKEN_PIPE = 141;
+
     private ExitCode() {}
 }

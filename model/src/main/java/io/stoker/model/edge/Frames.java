@@ -56,7 +56,9 @@ public final class Frames implements AutoCloseable {
         /// The exit code, as a word.
         EXIT,
         /// Why it cannot be done, as text.
-        FAILED
+        FAILED,
+        /// The agent's own lines about a worker, for standard error.
+        NOTES
     }
 
     public record Frame(Type type, byte[] bytes) {

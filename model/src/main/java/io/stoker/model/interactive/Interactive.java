@@ -10,9 +10,8 @@ import java.util.stream.Stream;
 /// The interactive parts of a job, read from its labels.
 ///
 /// @param ports names of the ports that each worker's node chooses for it
-/// @param input whether a client will attach to the first worker's standard input
 /// @param idleMillis how long the job may be idle; 0 for no limit
-public record Interactive(List<String> ports, boolean input, long idleMillis) {
+public record Interactive(List<String> ports, long idleMillis) {
 
     public static final String PORTS = "stoker/ports";
     public static final String INPUT = "stoker/stdin";
@@ -32,7 +31,6 @@ public record Interactive(List<String> ports, boolean input, long idleMillis) {
                         .distinct()
                         .limit(MAX_PORTS)
                         .toList(),
-                labels.containsKey(INPUT),
                 idle.matches("\\d{1,12}") ? 1_000 * Long.parseLong(idle) : 0);
     }
 

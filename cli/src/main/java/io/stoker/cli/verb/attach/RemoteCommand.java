@@ -85,8 +85,7 @@ public record RemoteCommand(List<String> argv, boolean terminal, boolean holds) 
             PrintStream out = frame.type() == Type.ERRORS ? session.rawErr() : session.rawOut();
             out.writeBytes(frame.bytes());
             if (out.checkError()) {
-                // As after SIGPIPE: `stoker exec 12 -- yes | head`.
-                return 141;
+                return ExitCode.BROKEN_PIPE;
             }
         }
     }

@@ -9,9 +9,11 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.RunVerb;
+import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.interactive.Streams;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
@@ -84,7 +86,9 @@ public final class BatchVerb extends NamedVerb {
                 session.out().println(id);
                 return ExitCode.OK;
             }
-            int code = RunVerb.watch(client, id, true, true, session);
+            int code =
+                    RunVerb.watch(
+                            client, id, Streams.NONE, true, LineChoice.ALL.ofRanks("0"), session);
             lock.jobEnded();
             return files.fetch(id, bytesBefore) || code != ExitCode.OK ? code : ExitCode.FAILURE;
         }

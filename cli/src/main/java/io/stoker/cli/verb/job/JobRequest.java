@@ -299,8 +299,7 @@ public record JobRequest(
     public JobRequest with(String key, Json value) {
         Map<String, Json> job = new LinkedHashMap<>(JsonReader.read(body).fields());
         job.put(key, value);
-        return new JobRequest(
-                JsonWriter.line(new Json.Obj(job)), origin, Optional.empty(), false, variables);
+        return new JobRequest(JsonWriter.line(new Json.Obj(job)), origin, script, false, variables);
     }
 
     /// {@return the id of the job, which is submitted once; empty for a schedule or workflow}

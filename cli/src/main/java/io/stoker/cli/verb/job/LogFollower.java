@@ -26,6 +26,7 @@ final class LogFollower {
     private final Reconnect reconnect;
     private final WaitNotes notes;
     private boolean anyTaskRan;
+    private Optional<JobStatus> end = Optional.empty();
 
     LogFollower(StokerClient client, Session session) {
         this(new Reconnect(client, session), session);
@@ -51,6 +52,11 @@ final class LogFollower {
             }
             throw failure;
         }
+    }
+
+    /// {@return how the followed job has ended, unless it is an array or the reader has gone}
+    Optional<JobStatus> end() {
+        return end;
     }
 
     /// Follows a service's replicas, also later ones, until the service is deleted.
@@ -188,10 +194,11 @@ final class LogFollower {
             failedLooks = 0;
         }
 
-        private int finish(Job job, JobStatus end) {
+        private int finish(Job job, JobStatus status) {
+            end = Optional.of(status);
             pages.ifPresent(LinePages::finishLine);
             session.out().flush();
-            return watch.exitCode(JobColumns.name(job), end);
+            return watch.exitCode(JobColumns.name(job), status);
         }
     }
 }

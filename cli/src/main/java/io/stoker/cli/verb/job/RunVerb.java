@@ -1,8 +1,10 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
@@ -11,18 +13,21 @@ import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
 import io.stoker.cli.verb.attach.JobInput;
+import io.stoker.cli.verb.attach.JobOutput;
 import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.interactive.Interactive;
+import io.stoker.model.interactive.Streams;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -87,38 +92,20 @@ public final class RunVerb extends NamedVerb {
             request = request.with("retries", Json.of(0));
         }
         Destination target = destination(request, arguments, session);
-        StokerClient client = target.client();
-        boolean input =
-                !arguments.has("--no-stdin")
-                        && !arguments.has("--array")
-                        && JobInput.exists(session);
-        String id = (input ? withInput(request) : request).submit(target, session);
-        boolean cancels = !arguments.has("--detach-on-interrupt");
-        if (!input) {
-            return watch(new Reconnect(client, session), id, cancels, false, session);
-        }
-        JobInput stdin =
-                JobInput.start(new StokerClient(client.connection().copy()), id, !cancels, session);
-        try {
-            int code =
-                    watch(
-                            new Reconnect(client, session::say, stdin::reconnectTimeout),
-                            id,
-                            cancels,
-                            false,
-                            session);
-            if (code == 0) {
-                stdin.warnIfIncomplete(client);
-            }
-            return code;
-        } catch (ClientException failure) {
-            if (failure.kind().unanswered() && stdin.reconnectTimeout().isZero()) {
-                session.say(
-                        "job %s may have received only part of its standard input. If it needs none, run it with --no-stdin."
-                                .formatted(id));
-            }
-            throw failure;
-        }
+        Streams streams =
+                streams(
+                        !arguments.has("--no-stdin") && !arguments.has("--array"),
+                        !arguments.has("--array")
+                                && arguments.whole("--workers", 1, 100_000).orElse(1L) == 1,
+                        session);
+        String id = attaching(request, streams).submit(target, session);
+        return watch(
+                target.client(),
+                id,
+                streams,
+                !arguments.has("--detach-on-interrupt"),
+                LineChoice.ALL,
+                session);
     }
 
     private static Destination destination(
@@ -139,11 +126,12 @@ public final class RunVerb extends NamedVerb {
             Destination target, JobRequest request, RemoteCommand command, Session session)
             throws IOException {
         StokerClient client = target.client();
-        String id = withInput(request.with("retries", Json.of(0))).submit(target, session);
-        session.say(session.errInk().dim("job " + id));
-        AtomicBoolean over = new AtomicBoolean();
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> cancel(client, id, over, session), "cancel"));
+        String id =
+                attaching(
+                                request.with("retries", Json.of(0)),
+                                new Streams(true, Streams.Output.LOG))
+                        .submit(target, session);
+        AtomicBoolean over = announce(client, id, true, session);
         Job job =
                 JobInput.awaitStart(
                         new Reconnect(client, session), id, new WaitNotes(session)::note);
@@ -155,45 +143,101 @@ public final class RunVerb extends NamedVerb {
         return code;
     }
 
-    private static JobRequest withInput(JobRequest request) {
+    /// {@return the streams that a job gets from this command}
+    ///
+    /// @param input whether it may get standard input
+    /// @param oneWorker whether only one worker's output is shown
+    public static Streams streams(boolean input, boolean oneWorker, Session session) {
+        return new Streams(
+                input && JobInput.exists(session),
+                oneWorker ? JobOutput.wanted(session) : Streams.Output.LOG);
+    }
+
+    /// {@return the job, whose first worker gets these streams}
+    public static JobRequest attaching(JobRequest request, Streams streams) {
+        if (streams.equals(Streams.NONE)) {
+            return request;
+        }
         Map<String, Json> labels =
                 new LinkedHashMap<>(JsonReader.read(request.body()).at("labels").fields());
-        labels.put(Interactive.INPUT, Json.of("client"));
+        labels.put(Interactive.INPUT, Json.of(streams.label()));
         return request.with("labels", new Json.Obj(labels));
     }
 
-    /// Shows the output of a job, and ends with its exit code.
+    /// Connects a job's streams to this command's, and ends with its exit code.
     ///
-    /// @param cancels whether Ctrl-C cancels it
-    /// @param firstOnly whether only the first worker's output is shown, as it is
+    /// @param streams as the job was submitted with them
+    /// @param cancels whether Ctrl-C cancels it, and a reader that has gone
+    /// @param lines what is shown of its log, if the output comes from there
     public static int watch(
-            StokerClient client, String id, boolean cancels, boolean firstOnly, Session session)
+            StokerClient client,
+            String id,
+            Streams streams,
+            boolean cancels,
+            LineChoice lines,
+            Session session)
             throws IOException {
-        return watch(new Reconnect(client, session), id, cancels, firstOnly, session);
-    }
-
-    private static int watch(
-            Reconnect reconnect, String id, boolean cancels, boolean firstOnly, Session session)
-            throws IOException {
-        session.say(session.errInk().dim("job " + id));
-        AtomicBoolean over = new AtomicBoolean();
-        Thread cancel = new Thread(() -> cancel(reconnect.client(), id, over, session), "cancel");
-        if (cancels) {
-            Runtime.getRuntime().addShutdownHook(cancel);
+        Optional<JobInput> input =
+                streams.input()
+                        ? Optional.of(JobInput.start(client, id, !cancels, session))
+                        : Optional.empty();
+        AtomicBoolean over = announce(client, id, cancels, session);
+        var reconnect = new Reconnect(client, session);
+        var pipes = new JobOutput(reconnect, id, session);
+        var log = new LogFollower(reconnect, session);
+        boolean piped = streams.output() != Streams.Output.LOG;
+        JobOutput.Result result = piped ? pipes.copy() : JobOutput.Result.ONLY_LOG;
+        int code = ExitCode.OK;
+        Optional<JobStatus> end = Optional.empty();
+        if (result == JobOutput.Result.ONLY_LOG) {
+            if (piped && input.isEmpty()) {
+                JobInput.sendNone(client, id);
+            }
+            code = log.followNew(id, lines);
+            end = log.end();
+        } else if (result == JobOutput.Result.ENDED) {
+            code = new JobWatch(client, session).exitCode(pipes.job());
+            end = Optional.of(pipes.job().status());
         }
-        LogFollower follower = new LogFollower(reconnect, session);
-        int code = follower.followNew(id, firstOnly ? LineChoice.ALL.ofRanks("0") : LineChoice.ALL);
+        if (session.rawOut().checkError()) {
+            if (cancels && end.isEmpty()) {
+                cancel(client, id, "its output was closed", session);
+            }
+            over.set(true);
+            return ExitCode.BROKEN_PIPE;
+        }
         over.set(true);
+        if (input.isPresent() && end.isPresent()) {
+            input.get().requireDelivered(client, end.get());
+        }
+        if (code == ExitCode.OK && result == JobOutput.Result.ENDED) {
+            pipes.requireWhole();
+        }
         return code;
     }
 
-    private static void cancel(
-            StokerClient client, String id, AtomicBoolean over, Session session) {
-        if (over.get()) {
-            return;
+    /// Names the job, and lets Ctrl-C cancel it.
+    ///
+    /// @return what the caller sets when there is nothing left to cancel
+    private static AtomicBoolean announce(
+            StokerClient client, String id, boolean cancels, Session session) {
+        session.say(session.errInk().dim("job " + id));
+        AtomicBoolean over = new AtomicBoolean();
+        Runnable cancel =
+                () -> {
+                    if (!over.get()) {
+                        cancel(client, id, "interrupted at the terminal", session);
+                    }
+                };
+        if (cancels) {
+            Runtime.getRuntime().addShutdownHook(new Thread(cancel, "cancel"));
         }
+        return over;
+    }
+
+    private static void cancel(StokerClient client, String id, String why, Session session) {
         try {
-            client.jobs().cancel(id, "interrupted at the terminal");
+            client.jobs().cancel(id, why);
         } catch (ClientException gone) {
             if (gone.kind().unanswered()) {
                 session.say(

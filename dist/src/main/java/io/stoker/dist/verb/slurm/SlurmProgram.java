@@ -10,10 +10,12 @@ import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.RunVerb;
 import io.stoker.cli.verb.job.SubmittedFile;
+import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.interactive.Interactive;
+import io.stoker.model.interactive.Streams;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.MpiTypes;
@@ -173,10 +175,6 @@ final class SlurmProgram {
 
     private int submitStep(SrunOptions line, List<String> words, boolean terminal)
             throws Misuse, IOException {
-        if (!terminal && !line.has("input") && session.in().available() > 0) {
-            session.say(
-                    "srun: warning: outside of a job, tasks get no standard input; use --input=FILE");
-        }
         List<String> options = new ArrayList<>();
         for (SbatchOption known : SbatchOptions.all()) {
             String value = line.options().get(known.name());
@@ -189,7 +187,7 @@ final class SlurmProgram {
                     ? refused("srun", "--immediate: not supported beside --pty; leave it out")
                     : hold(options, line.argv(), true);
         }
-        // Only the log of the first worker is shown, so the other nodes send their output there.
+        // Only the output of the first worker is shown, so the other nodes send their output there.
         options.add("--export=ALL," + EXPORT + ",STOKER_RELAY_STEPS=" + SrunOptions.ONLY_STEP);
         var environment = new TreeMap<>(Umask.addOwn(session.environment()));
         String export = line.text("export").filter(list -> list.contains("=")).orElse("");
@@ -207,12 +205,17 @@ final class SlurmProgram {
                                 false);
         StokerClient client = Servers.client(arguments, session);
         long waitMillis = SrunOptions.immediateMillis(line.text("immediate").orElse("0"));
-        String id = JobRequest.ofAllocation(script, session).submit(client, session);
+        Streams streams =
+                RunVerb.streams(
+                        line.text("input").orElse("all").matches("(?i)all|\\d+"), true, session);
+        String id =
+                RunVerb.attaching(JobRequest.ofAllocation(script, session), streams)
+                        .submit(client, session);
         if (line.has("immediate") && !starts(client, id, waitMillis)) {
             client.jobs().cancel(id, "srun --immediate");
             return refused("srun", "Unable to allocate resources: Requested nodes are busy");
         }
-        return RunVerb.watch(client, id, true, true, session);
+        return RunVerb.watch(client, id, streams, true, LineChoice.ALL.ofRanks("0"), session);
     }
 
     /// {@return the words as shell text that reads the value of `--export` from [#EXPORT]}

@@ -16,6 +16,8 @@ import io.stoker.cli.config.LocalSignIn;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.dist.assembly.DataDirectory;
+import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Frames;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.trust.Authority;
@@ -159,6 +161,10 @@ final class CannedController implements AutoCloseable {
                 }
                 // Closing with unread input would reset the connection.
                 in.skip(length);
+                if (String.valueOf(first).contains("/stdout")) {
+                    sendOutput(socket);
+                    continue;
+                }
                 byte[] body =
                         JsonWriter.line(reply(String.valueOf(first)))
                                 .getBytes(StandardCharsets.UTF_8);
@@ -175,6 +181,19 @@ final class CannedController implements AutoCloseable {
             } catch (IOException closed) {
                 // the client went away, or the training is over
             }
+        }
+    }
+
+    private static void sendOutput(Socket socket) throws IOException {
+        socket.getOutputStream()
+                .write("HTTP/1.1 101 Switching Protocols\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        try (Frames frames =
+                Frames.over(
+                        new Duplex(socket.getInputStream(), socket.getOutputStream(), socket))) {
+            frames.write(Frames.Type.READY);
+            frames.write(Frames.Type.DATA, "\n");
+            frames.write(Frames.Type.EXIT, "0");
+            frames.drain();
         }
     }
 

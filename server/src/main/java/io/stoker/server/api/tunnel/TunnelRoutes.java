@@ -4,9 +4,11 @@ import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.OutputListing;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
@@ -49,6 +51,8 @@ import org.jspecify.annotations.Nullable;
 public final class TunnelRoutes implements ResourceApi {
 
     private static final String FILES = "files";
+    private static final String STDIN = "stdin";
+    private static final String STDOUT = "stdout";
     private static final String LIST = "list-outputs";
     private static final long LIST_SECONDS = 10;
     private static final long OUTPUTS_SECONDS = 2;
@@ -77,7 +81,16 @@ public final class TunnelRoutes implements ResourceApi {
     private List<Route> tunnels() {
         return List.of(
                 route("exec", "runs a command in a worker"),
-                route("stdin", "writes the standard input of a job that waits for it"),
+                route(STDIN, "writes the standard input of a job that waits for it")
+                        .query(
+                                "attempt",
+                                "integer",
+                                "one of the job's last attempts; default the newest"),
+                route(STDOUT, "reads the unchanged output of a job that `stoker run` has started")
+                        .query(
+                                "attempt",
+                                "integer",
+                                "one of the job's last attempts; default the newest"),
                 route("port", "connects to a port that a worker listens on")
                         .query("port", "string", "a number, or a name from the job's `ports`"),
                 route(FILES, "sends a file or directory that a running or ended job has made")
@@ -163,8 +176,12 @@ public final class TunnelRoutes implements ResourceApi {
     /// Files stay when an attempt has ended.
     private static TunnelRequest target(JobImage job, Request.Query query, String kind) {
         boolean files = List.of(FILES, LIST, "outputs").contains(kind);
+        boolean stored =
+                files
+                        || kind.equals(STDOUT)
+                        || kind.equals(STDIN) && query.value("attempt").isPresent();
         AttemptImage attempt =
-                (files ? attempt(query, job) : job.liveAttempt())
+                (stored ? attempt(query, job) : job.liveAttempt())
                         .orElseThrow(() ->
                                 new ProblemException(
                                         Problem.of(
@@ -337,7 +354,29 @@ public final class TunnelRoutes implements ResourceApi {
 
     private Reply open(Request request, String kind) {
         requireUpgrade(request);
-        return new Reply.Tunnel(connect(request.caller(), target(request, kind)));
+        TunnelRequest target = target(request, kind);
+        if (kind.equals(STDIN) || kind.equals(STDOUT)) {
+            requirePipes(JobNumbers.job(request, controller.views()), target);
+        }
+        return new Reply.Tunnel(connect(request.caller(), target));
+    }
+
+    /// A client tries again while a node cannot be reached, so it must learn which never can.
+    private void requirePipes(JobImage job, TunnelRequest target) {
+        boolean pod =
+                controller
+                        .views()
+                        .node(target.nodeId())
+                        .filter(node -> KubeNodes.is(node.spec()))
+                        .isPresent();
+        if (pod || job.spec().realm() != Realm.REAL) {
+            throw new ProblemException(
+                    Problem.of(
+                            new Rejection.WrongState(
+                                    job.id(),
+                                    job.state(),
+                                    "a pod or a simulated worker has only its log")));
+        }
     }
 
     private Duplex connect(Identity who, TunnelRequest target) {
