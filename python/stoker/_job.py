@@ -12,15 +12,16 @@ from pathlib import Path
 from typing import Any
 
 from ._archive import Receiver
-from ._errors import JobFailed, StokerError, Unavailable
+from ._errors import ApiError, JobFailed, StokerError, Unavailable
 from ._platform import local_name
+from ._ranks import RankGroup
 from ._transport import Transport, with_query
 
 _ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")
 _POLL_SECONDS = 0.5
-_RECONNECT_SECONDS = 20
+_GROUP_SECONDS = 1
+_LOOK_SECONDS = 0.01
 _FAILURE_LINES = 10
-_MAX_LINE_CHARS = 1 << 20
 
 
 def _pause(asked_at: float, max_seconds: float = math.inf) -> None:
@@ -144,34 +145,39 @@ class Job:
                 _pause(asked_at)
 
     def _lines(self, attempt: int, rank: int | str | None, follow: bool) -> Iterator[str]:
-        query: dict[str, object] = {"attempt": attempt, "rank": rank}
-        unfinished: dict[int, str] = {}
-        deadline = math.inf
-        while True:
-            asked_at = time.monotonic()
-            path = with_query(self._path + "/lines", query)
-            page = self._transport.request("GET", path, wait=math.inf if follow else 0)
-            query["cursor"] = page["cursor"]
-            for line in page["items"]:
-                text = unfinished.pop(line["rank"], "") + line["text"]
-                if line["open"] and len(text) < _MAX_LINE_CHARS:
-                    unfinished[line["rank"]] = text
-                else:
-                    yield text
-            if page["more"]:
-                continue
-            if page.get("complete"):
-                break
-            if not follow:
-                # Nodes need a moment to reconnect to a restarted controller.
-                deadline = min(deadline, time.monotonic() + _RECONNECT_SECONDS)
-                if time.monotonic() > deadline or all(one["code"] != "unavailable" for one in page["missing"]):
-                    break
-            if not page["items"] or not follow:
+        groups = [RankGroup({"attempt": attempt, "rank": rank})]
+        while groups:
+            asked_at, moved = time.monotonic(), False
+            for group in list(groups) if follow else groups[:1]:
+                # Only the first group waits, and not for ever while there are others.
+                longest = _GROUP_SECONDS if len(groups) > 1 else math.inf
+                wait = 0 if not follow else longest if group is groups[0] else _LOOK_SECONDS
+                page = self._page(group, wait)
+                if page is None:
+                    groups.remove(group)
+                    continue
+                groups += group.next_group(page)
+                yield from group.lines(page)
+                done = group.is_done(page, follow)
+                moved = moved or done or page["more"] or follow and bool(page["items"])
+                if done:
+                    groups.remove(group)
+                    yield from group.unfinished.values()
+                    for one in group.missing(page):
+                        warnings.warn(f"log of job {self.id}, rank {one['rank']}: {one['message']}", stacklevel=3)
+            if groups and not moved:
                 _pause(asked_at)
-        yield from unfinished.values()
-        for one in page["missing"]:
-            warnings.warn(f"log of job {self.id}, rank {one['rank']}: {one['message']}", stacklevel=3)
+
+    def _page(self, group: RankGroup, wait: float) -> dict[str, Any] | None:
+        """Returns None for a group behind the job's last rank."""
+        try:
+            path = with_query(self._path + "/lines", group.query)
+            page: dict[str, Any] = self._transport.request("GET", path, wait=wait)
+        except ApiError as refused:
+            if group.first_rank and refused.code == "invalid_parameter":
+                return None
+            raise
+        return page
 
     def download(
         self, path: str = "", to: str | os.PathLike[str] = ".", *, rank: int | None = None, attempt: int | None = None

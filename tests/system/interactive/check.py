@@ -151,10 +151,10 @@ def check_lost_input(agents: str, folder: str) -> None:
         once = f"[ -e {folder}/ran ] && exit; touch {folder}/ran; read _; echo $STOKER_JOB_ID; sleep 600"
         retried, job = piped(once, b"half\n")
         output("requeue", job)
-        assert b"input is not repeated" in retried.communicate(timeout=120)[1]
+        assert b"a part of an earlier attempt's output" in retried.communicate(timeout=120)[1]
         partial = [piped(f"read _; echo $STOKER_JOB_ID; {rest}", b"half\n") for rest in ("cat", "sleep 600")]
         for run, _ in partial:
-            run.send_signal(signal.SIGSTOP)  # It would cancel its job.
+            run.send_signal(signal.SIGSTOP)  # Its end would have the agent kill the job.
         agent.kill()
         agent.wait()
         for run, _ in partial:
@@ -163,8 +163,8 @@ def check_lost_input(agents: str, folder: str) -> None:
         for _, job in partial:
             assert stoker("wait", job).returncode != 0
             assert "in the middle of its standard input" in output("job", job)
-        assert waiting.wait(120) == 0
-        assert b"the connection for it was lost" in waiting.communicate()[1]
+        assert waiting.communicate(b"late", timeout=120)[0] == b"late"
+        assert waiting.returncode == 0
     finally:
         agent.terminate()
         agent.wait()

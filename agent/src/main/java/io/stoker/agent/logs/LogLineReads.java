@@ -78,6 +78,7 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
         private final Optional<BoundedPattern> pattern;
         private final ArrayDeque<LogLines.Line> lines = new ArrayDeque<>();
         private long bytes;
+        private long start;
         private boolean shortened;
 
         Search(
@@ -129,6 +130,7 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
             }
             long offset = gap.skip(Math.min(start, size));
             long firstRead = offset;
+            this.start = start;
             while (offset < size && !full() && offset - firstRead < mostRead) {
                 ByteBuffer block = read(offset);
                 if (!block.hasRemaining()) {
@@ -273,6 +275,7 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
             answer.addAllLines(lines)
                     .setNextOffset(offset)
                     .setReachedAt(times.at(offset, changedAt))
+                    .setDropped(gap.length() > 0 && start < gap.to() && offset >= gap.to())
                     .setMore(more);
         }
     }

@@ -47,7 +47,7 @@ public record LogLines(
             String node,
             String message,
             @Doc("only `unavailable` is temporary")
-                    @Values({"unavailable", "no_log", "too_many_ranks", "omitted"})
+                    @Values({"unavailable", "no_log", "too_many_ranks", "omitted", "dropped"})
                     @Omitted
                     @Nullable String code) {}
 }

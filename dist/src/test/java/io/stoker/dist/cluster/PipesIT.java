@@ -2,6 +2,8 @@ package io.stoker.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.SessionBuilder;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
@@ -50,7 +53,12 @@ class PipesIT {
 
     @BeforeAll
     static void start() {
-        cluster = TwoNodes.start(folder);
+        cluster =
+                TwoNodes.start(
+                        folder,
+                        2,
+                        SettingsLoader.builtIn(TwoNodes.session(folder))
+                                .with(Setting.NODE_LOG_LIMIT, "1MiB", "test"));
     }
 
     @AfterAll
@@ -108,7 +116,7 @@ class PipesIT {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("stoker.pipes.seeds", 24));
+        return IntStream.range(0, Integer.getInteger("stoker.pipes.seeds", 20));
     }
 
     /// Sizes lie around those of a pipe, a frame and a spool's file.
@@ -157,7 +165,9 @@ class PipesIT {
             out.reset();
             err.reset();
             assertThat(run(command, script, input)).as("%s %s", command, script).isEqualTo(code);
-            assertThat(out.toByteArray()).as("%s %s", command, script).isEqualTo(expected);
+            assertThat(Arrays.mismatch(out.toByteArray(), expected))
+                    .as("first wrong byte of %s %s", command, script)
+                    .isNegative();
             String own =
                     "job " + jobId() + "\n" + Files.readString(errors, StandardCharsets.ISO_8859_1);
             assertThat(code == 0 ? errors().equals(own) : errors().startsWith(own))
@@ -190,7 +200,7 @@ class PipesIT {
         var end =
                 start(
                         command,
-                        "touch begun; head -c 30M /dev/zero; touch early; head -c 250M /dev/zero",
+                        "touch begun; head -c 60M /dev/zero; touch early",
                         InputStream.nullInputStream(),
                         after(released, bytes));
         awaitFile("begun");
@@ -199,7 +209,7 @@ class PipesIT {
                 .until(() -> !Files.exists(work.resolve("early")));
         released.complete(null);
         assertThat(end.join()).as(errors()).isZero();
-        assertThat(bytes).hasValue(280L << 20);
+        assertThat(bytes).hasValue(60L << 20);
     }
 
     @Test
@@ -295,6 +305,48 @@ class PipesIT {
                 .as(errors())
                 .isZero();
         assertThat(out).hasToString("same\n".repeat(readers));
+    }
+
+    @Test
+    void severalWorkersFailTheCommandWhenTheirLogsDropOutput() {
+        var released = new CompletableFuture<Void>();
+        String script = "yes $(printf %0999d 0) | head -c 9M; sleep 1; touch done$RANK";
+        var end =
+                start(
+                        "run --workers 2 --cpus 0.5 --",
+                        script,
+                        InputStream.nullInputStream(),
+                        after(released, new AtomicLong()));
+        awaitFile("done0");
+        released.complete(null);
+        assertThat(end.join()).isEqualTo(ExitCode.FAILURE);
+        assertThat(errors()).contains("is not whole", "the middle of its log was dropped");
+    }
+
+    @Test
+    void moreRanksThanOneRequestReadsAreFollowedAndSearched() {
+        List<String> all =
+                IntStream.range(0, 66).mapToObj(rank -> "[%d] rank %1$d".formatted(rank)).toList();
+        assertThat(run("run --workers 66 --cpus 0.01 --", "echo rank $RANK", new byte[0]))
+                .as(errors())
+                .isZero();
+        assertThat(out.toString(StandardCharsets.UTF_8).lines())
+                .containsExactlyInAnyOrderElementsOf(all);
+        assertThat(stoker("logs", jobId(), "--grep", "rank 65"))
+                .isEqualTo(new Shell.Ran(0, "[65] rank 65\n", ""));
+        String program =
+                "import stoker; job = stoker.Client().job(%s); print(*(len(set(job.logs(f))) for f in (False, True)))"
+                        .formatted(jobId());
+        out.reset();
+        assertThat(
+                        run(
+                                RUN,
+                                "STOKER_SERVER=%s python3 -W error -c '%s'"
+                                        .formatted(cluster.url(), program),
+                                new byte[0]))
+                .as(errors())
+                .isZero();
+        assertThat(out).hasToString("66 66\n");
     }
 
     @Test

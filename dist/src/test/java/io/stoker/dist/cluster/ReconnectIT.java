@@ -23,12 +23,14 @@ class ReconnectIT {
     @TempDir private Path folder;
 
     @Test
-    void commandsContinueAfterARestartUnlessInputWasLost() throws Exception {
+    void commandsContinueAfterARestartUnlessInputWasCutOff() throws Exception {
         // The job also ends when a failed test deletes the folder.
         Path gate = Files.createFile(folder.resolve("gate"));
         String script =
                 "echo before; while [ -e '%s' ]; do sleep 0.1; done; echo after; exit 7"
                         .formatted(gate);
+        Path lateGate = Files.createFile(folder.resolve("late"));
+        String late = script.replace(gate.toString(), lateGate.toString());
         try (LiveProcess up =
                 LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "4")) {
             Shell.Running run = up.shell().start("run", "--cpus", "0.1", "--", "sh", "-c", script);
@@ -49,22 +51,30 @@ class ReconnectIT {
                                     "-c",
                                     script);
             await(submit, submit.out(), "Submitted");
-            // The job reads nothing, so most of this input is still unsent.
+            // The job has read nothing yet, so most of this input is still unsent.
             Shell.Running piped =
                     up.shell()
                             .typing("x".repeat(32 << 20))
-                            .start("run", "--cpus", "0.1", "--", "sh", "-c", script);
+                            .start(
+                                    "run",
+                                    "--cpus",
+                                    "0.1",
+                                    "--",
+                                    "sh",
+                                    "-c",
+                                    late.replace("echo after", "wc -c"));
             await(piped, piped.out(), "before");
 
+            Shell.Running cut =
+                    up.shell()
+                            .typing("x\n".repeat(16 << 20))
+                            .start("run", "--cpus", "0.1", "--", "sh", "-c", "read x; " + late);
+            await(cut, cut.out(), "before");
             Shell.Running wait = startWait(up);
             up.kill();
-            for (Shell.Running command : List.of(run, logs, submit, wait)) {
+            for (Shell.Running command : List.of(run, logs, submit, wait, piped, cut)) {
                 await(command, command.err(), "retrying");
             }
-            assertThat(piped.end().get().code()).isEqualTo(ExitCode.UNREACHABLE);
-            assertThat(piped.end().get().err())
-                    .contains("standard input")
-                    .doesNotContain("retrying");
             for (String[] first :
                     new String[][] {{"logs", "1", "-f"}, {"service", "wait", "web"}}) {
                 Shell.Ran ran = up.shell().run(first);
@@ -72,8 +82,13 @@ class ReconnectIT {
                 assertThat(ran.err()).doesNotContain("retrying");
             }
 
-            up.restart();
+            // The first job ends while there is no agent to read its last output.
             Files.delete(gate);
+            TestWaits.await()
+                    .until(() -> Files.exists(folder.resolve("data/agent/workers/1.1.0/exit")));
+            up.restart();
+            cut.end().get();
+            Files.delete(lateGate);
 
             assertThat(run.end().get().code()).as(run.end().get().err()).isEqualTo(7);
             assertThat(run.end().get().out()).isEqualTo("before\nafter\n");
@@ -82,6 +97,10 @@ class ReconnectIT {
             assertThat(logs.end().get().code()).isZero();
             assertThat(logs.end().get().out()).isEqualTo("before\nafter\n");
             assertThat(submit.end().get().code()).isEqualTo(7);
+            assertThat(piped.end().get().code()).as(piped.end().get().err()).isEqualTo(7);
+            assertThat(piped.end().get().out()).isEqualTo("before\n" + (32 << 20) + "\n");
+            assertThat(cut.end().get().code()).isNotZero();
+            assertThat(cut.end().get().err()).contains("in the middle of its standard input");
         }
     }
 

@@ -2,6 +2,7 @@ package io.stoker.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.cli.core.Terminal;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
@@ -112,12 +113,23 @@ class WaitingIT {
     }
 
     @Test
-    void aQuietRunTakesThreeRequestsOverOneConnection() {
-        Shell.Ran ran = shell.run("run", "--", "sh", "-c", "sleep 1; exit 7");
+    void aQuietRunAtATerminalTakesThreeRequestsOverOneConnection() {
+        Shell.Ran ran =
+                shell.at(new Terminal(true, false, false, false, 80))
+                        .run("run", "--", "sh", "-c", "sleep 1; exit 7");
 
         assertThat(ran.code()).as(ran.err()).isEqualTo(7);
         assertThat(requests()).isEqualTo(3);
         assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void aQuietRunInAPipelineIsNotPolled() {
+        Shell.Ran ran = shell.run("run", "--", "sh", "-c", "sleep 1; exit 7");
+
+        assertThat(ran.code()).as(ran.err()).isEqualTo(7);
+        // A slow start adds a request for the start, and one for the end.
+        assertThat(requests()).isBetween(4L, 6L);
     }
 
     @Test

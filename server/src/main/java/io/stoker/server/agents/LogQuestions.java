@@ -122,7 +122,8 @@ final class LogQuestions implements NodeLogs {
                                         m.getMore(),
                                         m.getProblem(),
                                         m.getDeleted(),
-                                        m.getWatched())));
+                                        m.getWatched(),
+                                        m.getDropped())));
     }
 
     private static WorkerLines.Line line(LogLines.Line m) {

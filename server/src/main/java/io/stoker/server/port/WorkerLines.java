@@ -12,6 +12,7 @@ import java.util.List;
 /// @param problem why lines may be missing, empty when none are
 /// @param deleted when and why the node deleted the log; empty if it has not
 /// @param watched whether the node will say when the log grows
+/// @param dropped whether a part of the log that these lines span is gone
 public record WorkerLines(
         boolean known,
         List<Line> lines,
@@ -20,7 +21,8 @@ public record WorkerLines(
         boolean more,
         String problem,
         String deleted,
-        boolean watched) {
+        boolean watched,
+        boolean dropped) {
 
     public WorkerLines(
             boolean known,
@@ -29,7 +31,7 @@ public record WorkerLines(
             long reachedAt,
             boolean more,
             String problem) {
-        this(known, lines, nextOffset, reachedAt, more, problem, "", false);
+        this(known, lines, nextOffset, reachedAt, more, problem, "", false, false);
     }
 
     public WorkerLines {

@@ -82,6 +82,7 @@ final class ApiTour {
                 GET /api/v1/jobs/1/attempts
                 GET /api/v1/jobs/1/exec
                 GET /api/v1/jobs/1/stdin
+                GET /api/v1/jobs/1/stdout
                 GET /api/v1/jobs/1/files
                 GET /api/v1/jobs/1/outputs
                 DELETE /api/v1/jobs/1/outputs

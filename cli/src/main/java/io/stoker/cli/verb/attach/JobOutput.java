@@ -1,13 +1,13 @@
 package io.stoker.cli.verb.attach;
 
+import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
-import io.stoker.cli.core.CliFailure;
-import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
 import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.client.Query;
+import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.interactive.Streams;
@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class JobOutput {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private static final Duration SHORT_JOB = Duration.ofSeconds(3);
 
     /// For the node of an ended job to connect to a controller that has restarted.
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(30);
@@ -81,6 +84,7 @@ public final class JobOutput {
     /// Copies attempt after attempt.
     public Result copy() {
         var notes = new WaitNotes(session);
+        CompletableFuture<Optional<Job>> early = awaitEarlyEnd();
         Job now = JobInput.awaitStart(reconnect, id, notes::note);
         for (int attempt = 1; attempt <= now.status().attempt(); attempt++) {
             if (attempt > 1) {
@@ -93,6 +97,7 @@ public final class JobOutput {
                             && out.isEmpty()) {
                 return result;
             }
+            now = JobWatch.ended(now) ? now : early.join().orElse(now);
             if (!JobWatch.ended(now)) {
                 now = JobInput.awaitAttemptAfter(reconnect, id, attempt, notes::note);
             }
@@ -105,23 +110,35 @@ public final class JobOutput {
         return session.rawOut().checkError() ? Result.CLOSED : Result.ENDED;
     }
 
+    /// The tunnel takes over the command's connection. A short job does not wait for the next one
+    /// to be made, because this request makes it meanwhile.
+    private CompletableFuture<Optional<Job>> awaitEarlyEnd() {
+        var own = new StokerClient(reconnect.client().connection().copy());
+        return CompletableFuture.supplyAsync(
+                        () ->
+                                Optional.of(
+                                                own.jobs()
+                                                        .await(
+                                                                id,
+                                                                WaitHeaders.END,
+                                                                SHORT_JOB.toMillis())
+                                                        .value())
+                                        .filter(JobWatch::ended),
+                        Thread.ofPlatform().daemon()::start)
+                .exceptionally(_ -> Optional.empty());
+    }
+
     /// {@return the job after [Result#ENDED]}
     public Job job() {
         return Objects.requireNonNull(job);
     }
 
-    /// Fails unless standard output has got all bytes of the last attempt, and no others.
-    public void requireWhole() {
-        if (!missing.isEmpty() || out.isMixed()) {
-            throw new CliFailure(
-                    ExitCode.FAILURE,
-                    "the output of job %s is not whole: %s. Run it again, or let it write a file"
-                            .formatted(
-                                    id,
-                                    missing.isEmpty()
-                                            ? "it started again, and a part of an earlier attempt's output is printed too"
-                                            : missing));
-        }
+    /// {@return why standard output has not got exactly the bytes of the last attempt; empty if it
+    /// has}
+    public String loss() {
+        return missing.isEmpty() && out.isMixed()
+                ? "it started again, and a part of an earlier attempt's output is printed too"
+                : missing;
     }
 
     private Result copy(int attempt) {

@@ -25,6 +25,7 @@ final class GroupFollower {
     private final Session session;
     private final LineChoice choice;
     private final String kind;
+    private final LinePages.Loss loss;
     private final JobWatch watch;
 
     /// The newest state of each job that had an attempt.
@@ -47,7 +48,13 @@ final class GroupFollower {
     private record Log(long attempt, LinePages pages) {}
 
     /// @param kind as in [LogSource]
-    GroupFollower(Reconnect reconnect, Session session, LineChoice choice, String kind) {
+    GroupFollower(
+            Reconnect reconnect,
+            Session session,
+            LineChoice choice,
+            String kind,
+            LinePages.Loss loss) {
+        this.loss = loss;
         this.reconnect = reconnect;
         this.session = session;
         this.choice = choice;
@@ -120,7 +127,7 @@ final class GroupFollower {
         for (long attempt = last + 1; attempt <= source.attempt(); attempt++) {
             var pages = new LinePages(reconnect.client(), session, id, attempt, choice);
             open.computeIfAbsent(id, _ -> new ArrayList<>())
-                    .add(new Log(attempt, pages.labelled(kind)));
+                    .add(new Log(attempt, pages.labelled(kind).noting(loss)));
         }
         if (open.containsKey(id)) {
             due.add(id);

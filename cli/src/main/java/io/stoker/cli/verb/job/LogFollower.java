@@ -25,14 +25,16 @@ final class LogFollower {
     private final JobWatch watch;
     private final Reconnect reconnect;
     private final WaitNotes notes;
+    private final LinePages.Loss loss;
     private boolean anyTaskRan;
     private Optional<JobStatus> end = Optional.empty();
 
     LogFollower(StokerClient client, Session session) {
-        this(new Reconnect(client, session), session);
+        this(new Reconnect(client, session), new LinePages.Loss(false), session);
     }
 
-    LogFollower(Reconnect reconnect, Session session) {
+    LogFollower(Reconnect reconnect, LinePages.Loss loss, Session session) {
+        this.loss = loss;
         this.reconnect = reconnect;
         this.client = reconnect.client();
         this.session = session;
@@ -61,7 +63,7 @@ final class LogFollower {
 
     /// Follows a service's replicas, also later ones, until the service is deleted.
     void followService(String name, LineChoice choice) throws IOException {
-        new GroupFollower(reconnect, session, choice, "job")
+        new GroupFollower(reconnect, session, choice, "job", loss)
                 .follow(
                         (query, millis) ->
                                 client.services().awaitLogChanges(name, query, millis).value(),
@@ -79,7 +81,7 @@ final class LogFollower {
     }
 
     private int followTasks(String id, LineChoice choice) throws IOException {
-        new GroupFollower(reconnect, session, choice, "task")
+        new GroupFollower(reconnect, session, choice, "task", loss)
                 .follow(
                         (query, millis) -> awaitTasks(id, query, millis),
                         () -> LogSource.tasks(client, id));
@@ -189,7 +191,7 @@ final class LogFollower {
                         new LineChoice(
                                 choice.ranks(), 0, choice.since(), choice.pattern(), choice.form());
             }
-            pages = Optional.of(new LinePages(client, session, id, next, wanted));
+            pages = Optional.of(new LinePages(client, session, id, next, wanted).noting(loss));
             attempt = next;
             failedLooks = 0;
         }

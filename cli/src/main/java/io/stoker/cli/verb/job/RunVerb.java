@@ -16,6 +16,7 @@ import io.stoker.cli.verb.attach.JobInput;
 import io.stoker.cli.verb.attach.JobOutput;
 import io.stoker.cli.verb.attach.RemoteCommand;
 import io.stoker.cli.verb.log.LineChoice;
+import io.stoker.cli.verb.log.LinePages;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -184,8 +185,9 @@ public final class RunVerb extends NamedVerb {
         AtomicBoolean over = announce(client, id, cancels, session);
         var reconnect = new Reconnect(client, session);
         var pipes = new JobOutput(reconnect, id, session);
-        var log = new LogFollower(reconnect, session);
         boolean piped = streams.output() != Streams.Output.LOG;
+        var loss = new LinePages.Loss(piped);
+        var log = new LogFollower(reconnect, loss, session);
         JobOutput.Result result = piped ? pipes.copy() : JobOutput.Result.ONLY_LOG;
         int code = ExitCode.OK;
         Optional<JobStatus> end = Optional.empty();
@@ -210,8 +212,12 @@ public final class RunVerb extends NamedVerb {
         if (input.isPresent() && end.isPresent()) {
             input.get().requireDelivered(client, end.get());
         }
-        if (code == ExitCode.OK && result == JobOutput.Result.ENDED) {
-            pipes.requireWhole();
+        String lost = result == JobOutput.Result.ENDED ? pipes.loss() : loss.why();
+        if (code == ExitCode.OK && !lost.isEmpty() && !session.terminal().outInteractive()) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "the output of job %s is not whole: %s. Run it again, or let it write a file"
+                            .formatted(id, lost));
         }
         return code;
     }

@@ -7,6 +7,7 @@ import io.stoker.cli.output.LocalZone;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Redraws;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
@@ -14,14 +15,24 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the lines of one attempt page by page, and prints them. Lines of several ranks carry their
 /// rank; those of one are printed as they are.
 public final class LinePages {
+    /// How many ranks a controller reads at once.
+    private static final int GROUP_RANKS = 64;
+
+    /// How long the first group waits for lines before the others are read again.
+    private static final long GROUP_MILLIS = 1_000;
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MM-dd HH:mm:ss.SSS", Locale.ROOT);
 
@@ -46,6 +57,32 @@ public final class LinePages {
     private boolean watched;
     private Optional<JobStatus> end = Optional.empty();
     private String missing = "";
+    private Loss loss = new Loss(false);
+
+    /// The first rank of these pages, if they follow another group's.
+    private int firstRank;
+
+    /// Whether the job has none of this group's ranks.
+    private boolean absent;
+
+    /// The next group of ranks.
+    private Optional<LinePages> rest = Optional.empty();
+
+    /// Why the printed text is not what the workers wrote.
+    public static final class Loss {
+        private final boolean exact;
+        private String why = "";
+
+        /// @param exact whether every byte counts, and not only whole lines
+        public Loss(boolean exact) {
+            this.exact = exact;
+        }
+
+        /// {@return empty if nothing is lost}
+        public String why() {
+            return why;
+        }
+    }
 
     /// @param attempt its number, 0 for the newest
     /// @param choice `tailLines` of the past are printed first
@@ -65,40 +102,85 @@ public final class LinePages {
         return this;
     }
 
-    private boolean isLabelled() {
-        return !sourceKind.isEmpty();
+    /// {@return these pages, which now note there what they lose}
+    public LinePages noting(Loss shared) {
+        loss = shared;
+        return this;
     }
 
-    /// Prints what is new.
-    ///
-    /// @param follow whether lines without an end wait for it
-    /// @return whether there was anything, or there is more
-    public boolean next(boolean follow) {
-        return print(client.jobs().lines(jobId, place(follow)), follow);
+    private boolean isLabelled() {
+        return !sourceKind.isEmpty();
     }
 
     /// Waits until there is something new or the log is complete, and prints it.
     ///
     /// @return whether there was anything, or there is more
     public boolean await() {
-        return print(client.jobs().awaitLines(jobId, place(true), Long.MAX_VALUE), true);
+        return follow(rest.isPresent() ? GROUP_MILLIS : Long.MAX_VALUE);
     }
 
     /// Prints what is new, and has the log's node report what follows.
     ///
     /// @return whether there was anything, or there is more
     public boolean watch() {
-        return print(client.jobs().awaitLines(jobId, place(true), 1), true);
+        return follow(1);
+    }
+
+    /// Only the first group that has not ended waits.
+    private boolean follow(long millis) {
+        boolean moved = false;
+        long left = millis;
+        for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
+            if (group.end.isEmpty()) {
+                long held = left;
+                moved |= group.read(place -> client.jobs().awaitLines(jobId, place, held), true);
+                left = 1;
+            }
+        }
+        return moved;
+    }
+
+    private List<LinePages> groups() {
+        return Stream.iterate(Optional.of(this), Optional::isPresent, one -> one.orElseThrow().rest)
+                .map(Optional::orElseThrow)
+                .filter(one -> !one.absent)
+                .toList();
     }
 
     /// {@return whether all is printed, and the controller will tell when there is more}
     public boolean isWatched() {
-        return watched && !more;
+        return groups().stream().allMatch(one -> one.watched && !one.more);
     }
 
     /// {@return the job's status at the log's end, once [#await] has printed the last line}
     public Optional<JobStatus> end() {
-        return end;
+        return end.filter(_ -> groups().stream().allMatch(one -> one.end.isPresent()));
+    }
+
+    private boolean read(Function<Query, Reply<LogLines>> request, boolean follow) {
+        try {
+            return !absent && print(request.apply(place(follow)), follow);
+        } catch (ClientException refused) {
+            if (firstRank == 0 || refused.kind() != ClientException.Kind.INVALID) {
+                throw refused;
+            }
+            absent = true;
+            return false;
+        }
+    }
+
+    private void addGroup(int rank, LogLines page) {
+        if (rest.isEmpty()) {
+            var group =
+                    new LinePages(
+                            client,
+                            session,
+                            jobId,
+                            Objects.requireNonNullElse(page.attempt(), 0),
+                            choice.ofRanks(rank + "-" + (rank + GROUP_RANKS - 1)));
+            group.firstRank = rank;
+            rest = Optional.of(group.labelled(sourceKind).noting(loss));
+        }
     }
 
     private Query place(boolean follow) {
@@ -112,7 +194,10 @@ public final class LinePages {
     private boolean print(Reply<LogLines> reply, boolean follow) {
         LogLines page = reply.value();
         end = Optional.ofNullable(page.status());
-        boolean several = page.ranks() > 1;
+        boolean several = page.ranks() > 1 || firstRank > 0;
+        if (firstRank > 0) {
+            addGroup(firstRank + GROUP_RANKS, page);
+        }
         if (choice.form() == LineChoice.Form.JSON) {
             reply.json()
                     .at("items")
@@ -126,6 +211,10 @@ public final class LinePages {
         }
         int silent = 0;
         for (LogLines.MissingRank one : page.missing()) {
+            if ("too_many_ranks".equals(one.code())) {
+                addGroup(one.rank(), page);
+                continue;
+            }
             missing = one.message();
             silent++;
             String note =
@@ -136,6 +225,9 @@ public final class LinePages {
                                     one.node(),
                                     missing);
             boolean lost = end.isPresent() && "unavailable".equals(one.code());
+            if (lost || "dropped".equals(one.code())) {
+                loss.why = "rank %d: %s".formatted(one.rank(), missing);
+            }
             if (!page.items().isEmpty() || several || isLabelled() && !follow || lost) {
                 say(note);
             }
@@ -158,9 +250,11 @@ public final class LinePages {
 
     /// Prints what there is, and not what a running job goes on to print meanwhile.
     public void printPast() {
-        do {
-            next(false);
-        } while (more && !session.out().checkError());
+        for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
+            do {
+                group.read(place -> client.jobs().lines(jobId, place), false);
+            } while (group.more && !session.out().checkError());
+        }
     }
 
     private void say(String note) {
@@ -171,7 +265,7 @@ public final class LinePages {
 
     /// {@return whether any rank has a log}
     public boolean known() {
-        return known;
+        return groups().stream().anyMatch(one -> one.known);
     }
 
     /// {@return why a rank has none, empty when nobody said}
@@ -182,7 +276,7 @@ public final class LinePages {
     /// Ends a line that has not ended.
     public void finishLine() {
         bars.flush();
-        if (open) {
+        if (open && !loss.exact) {
             session.out().println();
             open = false;
         }
@@ -201,6 +295,9 @@ public final class LinePages {
     private void print(LogLines.Line line, boolean several, boolean follow) {
         noteMember(line);
         String text = line.text();
+        if (loss.exact && text.indexOf('\ufffd') >= 0) {
+            loss.why = "its node has only its log, which holds no other text than UTF-8";
+        }
         if (session.terminal().outInteractive()) {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
         }

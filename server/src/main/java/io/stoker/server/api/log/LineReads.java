@@ -186,6 +186,11 @@ final class LineReads {
                 missing.put(worker, new Missing("no_log", answer.deleted()));
             } else if (!answer.known() && !(ranks.replaceable() && worker.startedAt() == 0)) {
                 missing.put(worker, new Missing("no_log", "its node has no log of it"));
+            } else if (answer.dropped()) {
+                missing.put(
+                        worker,
+                        new Missing(
+                                "dropped", "the middle of its log was dropped; see nodeLogLimit"));
             }
         });
         missing.putAll(unread);
