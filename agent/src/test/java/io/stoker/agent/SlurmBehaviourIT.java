@@ -121,7 +121,7 @@ class SlurmBehaviourIT {
                         """);
 
         assertThat(lines)
-                .containsExactly("one", "both", "both", "1 second", "file", "y", "0 3000000");
+                .containsExactly("one", "both", "both", "1 second", "file", "y", "3000000 3000000");
     }
 
     @Test

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -295,13 +294,19 @@ class PipesIT {
                     @Override
                     public synchronized int read(byte[] into, int offset, int length) {
                         if (pos == data.length) {
-                            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+                            awaitFile("begun");
                         }
                         return super.read(into, offset, length);
                     }
                 };
         Files.write(work.resolve("data"), data);
-        assertThat(start(SRUN + " -O " + options, "! cmp -s - data || echo same", slow, out).join())
+        assertThat(
+                        start(
+                                        SRUN + " -O " + options,
+                                        "touch begun; ! cmp -s - data || echo same",
+                                        slow,
+                                        out)
+                                .join())
                 .as(errors())
                 .isZero();
         assertThat(out).hasToString("same\n".repeat(readers));

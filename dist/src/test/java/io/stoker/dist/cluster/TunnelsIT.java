@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.api.job.Job;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.attach.JobInput;
-import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.Submission;
@@ -57,7 +57,7 @@ class TunnelsIT {
     @AfterEach
     void cancel() {
         for (String job : jobs) {
-            if (!JobWatch.ended(client.jobs().get(job).value())) {
+            if (!JobStates.ended(client.jobs().get(job).value())) {
                 client.jobs().cancel(job, null);
             }
         }

@@ -42,6 +42,7 @@ final class CliPage {
             2 wrong usage or a wrong file, 3 not found, 4 not possible in this state, 5 not allowed, 6 no controller
             answers, 7 accepted but cannot be scheduled, 8 ended without success (under `--wait`). `run` and `--wait`
             pass a job's own code through. After Ctrl-C the code is 130, and the results so far have been written.
+            `run` exits with 141 when its output is closed.
             `stoker VERB --help` has further examples.
 
             ## Common options\

@@ -6,8 +6,8 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
-import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
@@ -155,7 +155,7 @@ public final class JobInput {
         for (long millis = 1_000; ; millis = Math.min(2 * millis, WaitHeaders.MAX_MILLIS)) {
             long held = millis;
             Job job = reconnect.read(() -> jobs.await(id, goal, held)).value();
-            if (JobWatch.ended(job) || job.status().attempt() > attempt) {
+            if (JobStates.ended(job) || job.status().attempt() > attempt) {
                 return job;
             }
             waiting.accept(job);
@@ -169,7 +169,7 @@ public final class JobInput {
         Reconnect quiet = new Reconnect(client, _ -> {}, () -> Reconnect.TIMEOUT);
         try {
             Job job = awaitStart(quiet, id, _ -> {});
-            while (!JobWatch.ended(job)) {
+            while (!JobStates.ended(job)) {
                 if (!input.isWhole()) {
                     cancel(
                             "it started again, and more than %d MiB cannot be sent again"
@@ -182,7 +182,7 @@ public final class JobInput {
                 Thread.ofPlatform().daemon().start(() -> current.run(own));
                 job = awaitAttemptAfter(quiet, id, current.attempt, _ -> {});
                 current.stopped.complete(null);
-                job = JobWatch.ended(job) ? job : awaitStart(quiet, id, _ -> {});
+                job = JobStates.ended(job) ? job : awaitStart(quiet, id, _ -> {});
             }
         } catch (ClientException gone) {
             // The main thread reports the controller's absence.

@@ -3,9 +3,9 @@ package io.stoker.cli.verb.attach;
 import io.stoker.api.WaitHeaders;
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
-import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -97,11 +97,11 @@ public final class JobOutput {
                             && out.isEmpty()) {
                 return result;
             }
-            now = JobWatch.ended(now) ? now : early.join().orElse(now);
-            if (!JobWatch.ended(now)) {
+            now = JobStates.ended(now) ? now : early.join().orElse(now);
+            if (!JobStates.ended(now)) {
                 now = JobInput.awaitAttemptAfter(reconnect, id, attempt, notes::note);
             }
-            if (!JobWatch.ended(now)) {
+            if (!JobStates.ended(now)) {
                 now = JobInput.awaitStart(reconnect, id, notes::note);
             }
         }
@@ -123,7 +123,7 @@ public final class JobOutput {
                                                                 WaitHeaders.END,
                                                                 SHORT_JOB.toMillis())
                                                         .value())
-                                        .filter(JobWatch::ended),
+                                        .filter(JobStates::ended),
                         Thread.ofPlatform().daemon()::start)
                 .exceptionally(_ -> Optional.empty());
     }
@@ -156,7 +156,7 @@ public final class JobOutput {
             Job now = reconnect.read(() -> reconnect.client().jobs().get(id)).value();
             String state = now.status().state();
             sinceNanos = live || connected ? System.nanoTime() : sinceNanos;
-            live = !JobWatch.ended(now);
+            live = !JobStates.ended(now);
             if (now.status().attempt() > attempt
                     || state.equals("PENDING")
                     || System.nanoTime() - sinceNanos >= NODE_TIMEOUT.toNanos()) {

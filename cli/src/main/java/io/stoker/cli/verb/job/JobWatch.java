@@ -7,6 +7,7 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
 import io.stoker.client.Jobs;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
 
 /// Waits for jobs to end and turns their ends into exit codes.
 public final class JobWatch {
-    private static final List<String> LIVE = List.of("PENDING", "SCHEDULED", "RUNNING");
+
     private static final long FIRST_PAUSE_MILLIS = 25;
     private static final long MAX_PAUSE_MILLIS = 500;
     private final StokerClient client;
@@ -73,21 +74,12 @@ public final class JobWatch {
                                     client.jobs()
                                             .await(id, notes.orNewReason(goal), notes.maxMillis()))
                             .value();
-            if (ended(job) || farEnough.test(job)) {
+            if (JobStates.ended(job) || farEnough.test(job)) {
                 return job;
             }
             notes.note(job);
             pauseUnlessHeld();
         }
-    }
-
-    /// {@return whether the job will never run again}
-    public static boolean ended(Job job) {
-        return ended(job.status());
-    }
-
-    static boolean ended(JobStatus status) {
-        return !LIVE.contains(status.state());
     }
 
     /// {@return the exit code for a job that has ended: its own, or the one for how it ended}

@@ -6,6 +6,7 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.api.stream.LogChanges;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
 import io.stoker.cli.verb.log.LineChoice;
@@ -154,17 +155,18 @@ final class LogFollower {
                     Optional<Boolean> lines = read(reconnect, open::await);
                     moved = lines.orElse(false) || open.end().isPresent();
                     status = lines.isPresent() ? open.end().orElse(status) : job(id).status();
-                    if (lines.isEmpty() && (JobWatch.ended(status) || status.attempt() > attempt)) {
+                    if (lines.isEmpty()
+                            && (JobStates.ended(status) || status.attempt() > attempt)) {
                         failedLooks++;
                     }
                 } else if (status.attempt() > attempt) {
                     begin(status);
                     continue;
-                } else if (JobWatch.ended(status)) {
+                } else if (JobStates.ended(status)) {
                     return finish(first, status);
                 } else {
                     status = awaitAttempt(id, attempt + 1, Long.MAX_VALUE).status();
-                    moved = status.attempt() > attempt || JobWatch.ended(status);
+                    moved = status.attempt() > attempt || JobStates.ended(status);
                 }
 
                 if (!moved) {

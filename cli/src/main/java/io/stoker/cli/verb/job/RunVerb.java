@@ -10,6 +10,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
 import io.stoker.cli.verb.attach.JobInput;
@@ -137,7 +138,7 @@ public final class RunVerb extends NamedVerb {
                 JobInput.awaitStart(
                         new Reconnect(client, session), id, new WaitNotes(session)::note);
         int code =
-                JobWatch.ended(job)
+                JobStates.ended(job)
                         ? new JobWatch(client, session).exitCode(job)
                         : command.run(client, id, Query.NONE, session);
         over.set(true);

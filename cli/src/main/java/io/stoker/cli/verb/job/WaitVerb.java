@@ -9,6 +9,7 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.JobNames;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
@@ -67,7 +68,7 @@ public final class WaitVerb extends NamedVerb {
             long leftMillis = timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
             int code =
                     watch.explainedExitCode(
-                            JobWatch.ended(job.getValue())
+                            JobStates.ended(job.getValue())
                                     ? job.getValue()
                                     : awaitEnd(watch, job.getKey(), leftMillis));
             if (code == ExitCode.OK) {

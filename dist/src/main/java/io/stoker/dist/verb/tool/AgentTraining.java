@@ -5,7 +5,7 @@ import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.verb.job.JobWatch;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
@@ -62,7 +62,7 @@ final class AgentTraining {
             session.out().println(joinToken(process, data).word());
             client.post("/api/v1/jobs", JsonReader.read("{\"gpus\":1,\"run\":\"echo; sleep 2\"}"));
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (!JobWatch.ended(new StokerClient(client).jobs().get("1").value())) {
+            while (!JobStates.ended(new StokerClient(client).jobs().get("1").value())) {
                 // A write fails once the agent has exited.
                 session.rawOut().println();
                 if (session.rawOut().checkError() || System.nanoTime() - deadline > 0) {

@@ -6,7 +6,7 @@ import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.verb.job.JobWatch;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.assembly.ClusterPlan;
@@ -168,7 +168,7 @@ final class ServerTraining {
         client.call("POST", "/api/v1/jobs", "application/yaml", "name: b\nrun: 'true'\n");
         for (int look = 0;
                 look < MOST_LOOKS
-                        && !JobWatch.ended(new StokerClient(client).jobs().get("1").value());
+                        && !JobStates.ended(new StokerClient(client).jobs().get("1").value());
                 look++) {
             client.get("/api/v1/cluster");
         }
