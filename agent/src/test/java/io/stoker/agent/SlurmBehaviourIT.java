@@ -117,7 +117,7 @@ class SlurmBehaviourIT {
                         echo lost | srun --input=none cat
                         echo file > 'in 0'; srun -i 'in %t' cat
                         yes | srun head -n 1
-                        head -c 3000000 /dev/zero | srun -n2 wc -c 2>/dev/null | sort | xargs
+                        head -c 3000000 /dev/zero | srun -n2 wc -c | sort | xargs
                         """);
 
         assertThat(lines)

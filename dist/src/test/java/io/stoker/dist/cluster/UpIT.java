@@ -43,7 +43,8 @@ class UpIT {
                             "-c",
                             "echo out; echo err >&2; exit 5");
             assertThat(ran.code()).as(ran.err()).isEqualTo(5);
-            assertThat(ran.out()).contains("out\n").contains("err\n");
+            assertThat(ran.out()).isEqualTo("out\n");
+            assertThat(ran.err()).contains("err\n");
 
             assertThat(shell.run("submit", "job.yaml", "--wait").code()).isZero();
             assertThat(shell.run("logs", "2").out()).contains("hi from rank 0");
