@@ -60,7 +60,7 @@ public final class MapProgram {
             state=$directory/.stoker-map-$STOKER_JOB_ID
 
             # The record has the input of each result. A worker reads a copy of the list that agrees with it.
-            record=$directory/.stoker-map-list-$(basename "$before{number}$after")
+            record=$directory/.stoker-map-$(basename "$before{number}$after").inputs
             list=${STOKER_TMPDIR:-${TMPDIR:-/tmp}}/map-list.$$
             LC_ALL=C sed -e "s/$cr\\$//" -e "s/^$mark//" "$inputs" > "$list" || exit 1
             [ -z "$(tail -c 1 "$list")" ] || echo >> "$list"
