@@ -39,8 +39,8 @@ final class Protection {
     private final Set<Demand> applied = new LinkedHashSet<>();
     private final Map<Integer, Long> keptGpus = new TreeMap<>();
     private BitSet keptNodes = new BitSet(0);
-    private BitSet poweredNodes = new BitSet(0);
-    private BitSet sharingPower = new BitSet(0);
+    private BitSet poweredNodes = keptNodes;
+    private BitSet sharingPower = keptNodes;
     private Optional<QueuedJob> head = Optional.empty();
     private boolean decided;
 

@@ -26,6 +26,9 @@ public final class Reasons {
                     Collections.emptySortedMap(),
                     Collections.emptySortedMap());
 
+    /// In place of a job's number.
+    private static final long FIRST_OF_SHAPE = Long.MIN_VALUE;
+
     /// What one demand's shapes wait for.
     ///
     /// @param key the demand
@@ -111,14 +114,17 @@ public final class Reasons {
 
     Optional<PendingReason> reasonFor(
             long jobId, JobSpec spec, List<Integer> avoidNodes, int priority) {
-        return Optional.ofNullable(setAside.get(PendingQueue.asideKey(jobId, spec)))
-                .or(() -> find(keys.of(spec, sorted(avoidNodes), priority), Optional.of(jobId)));
+        PendingReason aside =
+                setAside.isEmpty() ? null : setAside.get(PendingQueue.asideKey(jobId, spec));
+        return aside != null
+                ? Optional.of(aside)
+                : find(keys.of(spec, sorted(avoidNodes), priority), jobId);
     }
 
     /// {@return why the first job of this kind waits; empty when no cycle has seen a job that wants
     /// such GPUs}
     public Optional<PendingReason> reasonFor(JobSpec spec, List<Integer> avoidNodes) {
-        return find(keys.of(spec, sorted(avoidNodes), spec.priority()), Optional.empty());
+        return find(keys.of(spec, sorted(avoidNodes), spec.priority()), FIRST_OF_SHAPE);
     }
 
     /// {@return the jobs and arrays whose reason may differ from that of others of their shape}
@@ -132,7 +138,7 @@ public final class Reasons {
         return nodes.isEmpty() ? List.of() : nodes.stream().distinct().sorted().toList();
     }
 
-    private Optional<PendingReason> find(Shape.Key shape, Optional<Long> jobId) {
+    private Optional<PendingReason> find(Shape.Key shape, long jobId) {
         Demand.Key wanted = new Demand.Key(shape.realm(), shape.worker().gpus());
         for (OfDemand demand : demands) {
             if (demand.key().equals(wanted)) {
@@ -147,10 +153,10 @@ public final class Reasons {
     }
 
     private PendingReason behind(
-            Demand.Key demand, Shape.Key shape, Optional<Long> jobId, PendingReason own) {
+            Demand.Key demand, Shape.Key shape, long jobId, PendingReason own) {
         for (Blocked each : blocked) {
             boolean itself =
-                    jobId.isPresent() ? jobId.get() == each.jobId() : shape.equals(each.shape());
+                    jobId != FIRST_OF_SHAPE ? jobId == each.jobId() : shape.equals(each.shape());
             if (each.realm() == shape.realm() && !itself && each.behind().contains(demand)) {
                 return new PendingReason.Priority(each.jobId());
             }

@@ -35,17 +35,27 @@ public final class SharePoints {
     private static final long ONE = 1L << 20;
     private static final long MOST_USAGE = 1L << 42;
 
-    private final Map<String, Long> usage = new LinkedHashMap<>();
-    private final Map<String, Integer> weights = new LinkedHashMap<>();
+    private static final class Share {
+        final int weight;
+        long usage;
+
+        Share(int weight) {
+            this.weight = weight;
+        }
+    }
+
+    private final Map<String, Share> shares;
     private long totalUsage;
     private long countedUsage;
     private long totalWeight;
     private long steps;
 
     public SharePoints(Realm realm, Tenants tenants, long now) {
+        shares = LinkedHashMap.newLinkedHashMap(tenants.queues().size());
         for (String queue : tenants.queues()) {
-            weigh(queue, tenants.spec(queue).weight());
-            hold(queue, tenants.weighed(queue, realm, now)[0]);
+            hold(
+                    weigh(queue, tenants.spec(queue).weight()),
+                    tenants.weighedGpus(queue, realm, now));
         }
         countedUsage = totalUsage;
     }
@@ -61,31 +71,35 @@ public final class SharePoints {
         return true;
     }
 
-    private void weigh(String queue, int weight) {
-        weights.put(queue, weight);
+    private Share weigh(String queue, int weight) {
+        var share = new Share(weight);
+        shares.put(queue, share);
         totalWeight += weight;
         steps++;
+        return share;
     }
 
     /// A queue took GPUs.
     public void hold(String queue, long gpuMilli) {
-        if (!weights.containsKey(queue)) {
-            weigh(queue, 1);
-        }
-        usage.merge(queue, gpuMilli, Long::sum);
+        Share share = shares.get(queue);
+        hold(share == null ? weigh(queue, 1) : share, gpuMilli);
+    }
+
+    private void hold(Share share, long gpuMilli) {
+        share.usage += gpuMilli;
         totalUsage += gpuMilli;
     }
 
     /// {@return its points, in thousandths}
     public long milliPoints(String queue) {
-        long used = Math.min(MOST_USAGE, usage.getOrDefault(queue, 0L));
+        Share share = shares.get(queue);
+        long used = share == null ? 0 : Math.min(MOST_USAGE, share.usage);
         long all = Math.min(MOST_USAGE, countedUsage);
-        if (used <= 0 || all <= 0) {
+        if (share == null || used <= 0 || all <= 0) {
             return MOST * 1_000;
         }
         long usageShare = used * ONE / all;
-        long weightShare =
-                Math.max(1, weights.getOrDefault(queue, 1) * ONE / Math.max(1, totalWeight));
+        long weightShare = Math.max(1, share.weight * ONE / Math.max(1, totalWeight));
         return HalfLife.times(MOST * 1_000, HalfLife.factor(usageShare, weightShare));
     }
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The one list of rules. An instance serves one cycle or one decision, and counts what that has
@@ -71,8 +72,11 @@ public final class Rules {
                     new Entry(DomainRule::new, When.HARDWARE, DomainRule::scope),
                     new Entry(PortsRule::new, When.PORTS_DOWN, null));
 
+    private static final List<Function<JobSpec, String>> SCOPES =
+            ALL.stream().flatMap(entry -> Stream.ofNullable(entry.scope())).toList();
+
     private final RuleContext context;
-    private final List<Rule> rules = new ArrayList<>(ALL.size());
+    private final List<Rule> rules = new ArrayList<>();
 
     private Optional<QuotaRule> quota = Optional.empty();
     private boolean plain = true;
@@ -98,9 +102,8 @@ public final class Rules {
     public static String scope(JobSpec job) {
         // A job that may preempt must get its own try after one that may not.
         String scope = PodJob.neverPreempts(job) ? "never preempts\n" : "";
-        for (int i = 0; i < ALL.size(); i++) {
-            Function<JobSpec, String> of = ALL.get(i).scope();
-            String part = of == null ? "" : of.apply(job);
+        for (int i = 0; i < SCOPES.size(); i++) {
+            String part = SCOPES.get(i).apply(job);
             if (!part.isEmpty()) {
                 scope += i + ":" + part + "\n";
             }

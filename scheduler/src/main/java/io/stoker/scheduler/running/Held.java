@@ -73,6 +73,11 @@ public final class Held {
         return Arrays.copyOfRange(amounts, from, from + RESOURCES);
     }
 
+    /// {@return its GPUs alone}
+    long gpuMilli(Realm realm) {
+        return amounts[RESOURCES * realm.ordinal()];
+    }
+
     /// {@return the same of all realms, one after the other}
     long[] all() {
         return amounts.clone();

@@ -1,5 +1,6 @@
 package io.stoker.scheduler.running;
 
+import io.stoker.model.capacity.Realm;
 import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.cost.Holding;
@@ -213,5 +214,17 @@ final class Tenant {
 
     Held ofUser(String user) {
         return byUser.computeIfAbsent(user, _ -> new Held());
+    }
+
+    long[] weighed(Realm realm, long at, long halfLifeMillis) {
+        long[] sum = held.in(realm);
+        if (!usage.isNone() && halfLifeMillis > 0) {
+            usage.addAverages(at, Held.RESOURCES * realm.ordinal(), sum, halfLifeMillis);
+        }
+        return sum;
+    }
+
+    long weighedGpus(Realm realm, long at, long halfLifeMillis) {
+        return usage.withAverage(at, Held.RESOURCES * realm.ordinal(), held.gpuMilli(realm), halfLifeMillis);
     }
 }

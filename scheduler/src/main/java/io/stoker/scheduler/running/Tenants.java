@@ -331,15 +331,12 @@ public final class Tenants {
     /// {@return what the queue holds in a realm and what it held lately, added up: what fair shares
     /// are made of. So a start counts at once, and past usage for as long as it is remembered}
     public long[] weighed(String queue, Realm realm, long at) {
-        Tenant tenant = find(queue);
-        if (tenant == null) {
-            return new long[3];
-        }
-        long[] sum = tenant.held.in(realm);
-        if (!tenant.usage.isNone() && halfLifeMillis > 0) {
-            tenant.usage.addAverages(at, Held.RESOURCES * realm.ordinal(), sum, halfLifeMillis);
-        }
-        return sum;
+        return find(queue) instanceof Tenant one ? one.weighed(realm, at, halfLifeMillis) : new long[3];
+    }
+
+    /// {@return the GPUs of [#weighed]}
+    public long weighedGpus(String queue, Realm realm, long at) {
+        return find(queue) instanceof Tenant one ? one.weighedGpus(realm, at, halfLifeMillis) : 0;
     }
 
     /// {@return what one queue uses}

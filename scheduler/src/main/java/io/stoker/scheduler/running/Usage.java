@@ -103,6 +103,18 @@ final class Usage {
         }
     }
 
+    /// {@return one amount that is held, plus its average at a time}
+    long withAverage(long now, int average, long held, long halfLifeMillis) {
+        return isNone() || halfLifeMillis <= 0
+                ? held
+                : held
+                        + (averageAt(
+                                        average,
+                                        held,
+                                        HalfLife.factor(Math.max(0, now - at), halfLifeMillis))
+                                >> SHIFT);
+    }
+
     /// {@return GPU-milliseconds, in thousandths, held in the window that `now` lies in}
     long spentAt(long now, long heldGpuMilli, QueueSpec queue) {
         if (!queue.hasBudget() || at == 0) {
