@@ -1,8 +1,8 @@
 package io.stoker.scheduler.running;
 
-import io.stoker.model.capacity.Realm;
 import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.capacity.Realm;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
@@ -225,6 +225,7 @@ final class Tenant {
     }
 
     long weighedGpus(Realm realm, long at, long halfLifeMillis) {
-        return usage.withAverage(at, Held.RESOURCES * realm.ordinal(), held.gpuMilli(realm), halfLifeMillis);
+        return usage.withAverage(
+                at, Held.RESOURCES * realm.ordinal(), held.gpuMilli(realm), halfLifeMillis);
     }
 }

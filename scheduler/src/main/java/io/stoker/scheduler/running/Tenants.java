@@ -331,7 +331,9 @@ public final class Tenants {
     /// {@return what the queue holds in a realm and what it held lately, added up: what fair shares
     /// are made of. So a start counts at once, and past usage for as long as it is remembered}
     public long[] weighed(String queue, Realm realm, long at) {
-        return find(queue) instanceof Tenant one ? one.weighed(realm, at, halfLifeMillis) : new long[3];
+        return find(queue) instanceof Tenant one
+                ? one.weighed(realm, at, halfLifeMillis)
+                : new long[3];
     }
 
     /// {@return the GPUs of [#weighed]}
