@@ -138,6 +138,17 @@ class ContainerTest {
     }
 
     @Test
+    void aLaterContainerFindsTheDownloadsOfAnEarlierOne() {
+        controller.start(1, 1, 0, inside("mkdir $PIP_CACHE_DIR; echo wheel >$PIP_CACHE_DIR/a"));
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isZero();
+
+        controller.start(2, 1, 0, inside("cat $PIP_CACHE_DIR/a; false; echo on"));
+
+        assertThat(controller.awaitExited(2, 1, 0).getCode()).isOne();
+        assertThat(controller.log(2, 1, 0).lines()).containsExactly("wheel");
+    }
+
+    @Test
     void startsEachRankInIt() {
         JobSpec job =
                 inside("echo rank $RANK; cat /which")

@@ -200,7 +200,9 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         boolean newField =
                 !ClusterFeature.PRIVATE_VARIABLES.isOn(level)
                         && CarriedJobs.of(command).stream()
-                                .anyMatch(job -> !job.privateVariables().isEmpty());
+                                .anyMatch(job ->
+                                        !job.privateVariables().isEmpty()
+                                                || job.setupKey().isPresent());
         if (newField || RequiredFeature.levelOf(List.of(command)) > level) {
             throw new Violation(
                     "command-too-new: at feature level %d, %.300s".formatted(level, command));

@@ -30,7 +30,7 @@ final class ErrorLines {
     private static final Pattern SECONDARY =
             Pattern.compile(
                     "ChildFailedError|torch[./]distributed[./]elastic|CalledProcessError"
-                            + "|^srun: error: .*task|Warning: |\\bWARN(ING)?\\b");
+                            + "|^srun: error: .*task|^stoker: line \\d|Warning: |\\bWARN(ING)?\\b");
 
     private ErrorLines() {}
 

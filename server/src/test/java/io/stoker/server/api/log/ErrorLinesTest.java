@@ -35,7 +35,8 @@ class ErrorLinesTest {
                         "UserWarning: leaked a semaphore: No such file or directory",
                         "    raise ChildFailedError(",
                         "torch.distributed.elastic.multiprocessing.errors.ChildFailedError: ",
-                        "  error_file: <N/A>");
+                        "  error_file: <N/A>",
+                        "stoker: line 2 failed with exit code 1: train --log-level ERROR");
 
         assertThat(ErrorLines.last(log)).contains(error);
     }
