@@ -2,6 +2,7 @@ package io.stoker.agent.slurm;
 
 import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
+import io.stoker.agent.os.EffectiveAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ record InputPieces(Path folder, UserFiles files) {
     boolean deleteBefore(long number) throws IOException {
         return files.access(() -> {
             long first = number;
-            while (Files.exists(file(first - 1))) {
+            while (EffectiveAccess.exists(file(first - 1))) {
                 first--;
             }
             for (long one = first; one < number; one++) {
