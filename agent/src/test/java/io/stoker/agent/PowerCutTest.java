@@ -114,7 +114,7 @@ class PowerCutTest {
 
         WorkerExited exited = run(on("sound"), job);
 
-        assertThat(exited.getCause()).isEqualTo("NODE");
+        assertThat(exited.getCause()).isEqualTo("USER_ERROR");
         assertThat(exited.getMessage()).contains("may not be on disk", "/disk/home/big");
     }
 

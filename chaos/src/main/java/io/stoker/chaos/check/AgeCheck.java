@@ -69,17 +69,26 @@ final class AgeCheck implements Check {
         if (!(effect instanceof Effect.Recorded result) || !result.refused().isEmpty()) {
             return;
         }
-        for (Eviction eviction : result.plan().evictions()) {
+        List<Eviction> all = result.plan().evictions();
+        for (Eviction eviction : all) {
             if (eviction.why() == Eviction.Why.PREEMPTION
                     && state.jobs().get(eviction.jobId()) instanceof Job victim
                     && state.jobs().get(eviction.forJobId()) instanceof Job job
                     && onlyPriorityCounts(job.spec(), victim.spec(), state)
-                    && victim.spec().priority() >= job.spec().priority()) {
+                    && victim.spec().priority() >= job.spec().priority()
+                    && all.stream().noneMatch(other -> movesOver(other, victim, state))) {
                 throw new Violation(
                         "preempted-by-waiting: job %d for %s"
                                 .formatted(victim.id(), Check.describe(job, state)));
             }
         }
+    }
+
+    /// A job that was stopped may take the place of a lower one, in the name of the first.
+    private static boolean movesOver(Eviction stopped, Job victim, ClusterState state) {
+        return state.jobs().get(stopped.jobId()) instanceof Job job
+                && (job.spec().priority() > victim.spec().priority()
+                        || !onlyPriorityCounts(job.spec(), victim.spec(), state));
     }
 
     private static boolean onlyPriorityCounts(JobSpec job, JobSpec victim, ClusterState state) {

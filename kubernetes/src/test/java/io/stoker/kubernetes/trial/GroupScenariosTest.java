@@ -121,8 +121,9 @@ class GroupScenariosTest {
         var s = new Scenario(binding, "a1", "a2");
         var job = s.indexedJob(2, false);
         s.pods("j0 j1", 8, job);
-        s.pods("x", 8);
+
         s.delete("j0");
+        s.pods("x", 8);
         s.pass(5);
         assertThat(s.running()).isEmpty();
         s.pods("j2 j3", 8, job);
