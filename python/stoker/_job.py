@@ -13,8 +13,8 @@ from typing import Any
 
 from ._archive import Receiver
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
+from ._log_groups import RankGroup
 from ._platform import local_name
-from ._ranks import RankGroup
 from ._transport import Transport, with_query
 
 _ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")

@@ -1,57 +1,61 @@
-"""Reads the log of a job in the groups of ranks that a controller reads at once."""
+"""The training processes of one worker: their number, their folder and their common progress report."""
 
 from __future__ import annotations
 
+import contextlib
 import math
+import os
+import sys
+import tempfile
 import time
-from collections.abc import Iterator
-from typing import Any
+from pathlib import Path
 
-_RANKS = 64
-_RECONNECT_SECONDS = 20
-_MAX_LINE_CHARS = 1 << 20
+from . import worker
+from ._errors import StokerError
 
 
-class RankGroup:
-    """The place in the log of some ranks. `first_rank` is 0 for the group that the caller has asked for."""
+def ranks_of_worker(in_job: bool = True) -> tuple[int, int]:
+    """Returns their number and this one's index. LOCAL_RANK would count all workers of a node without real GPUs."""
+    size = int(os.environ.get("WORLD_SIZE", 1))
+    if "TORCHELASTIC_USE_AGENT_STORE" in os.environ and (in_job or size > 1):
+        raise StokerError("torchrun restarts all ranks at each change; run the script itself, with `launcher: ranks`")
+    ranks = max(1, size // int(os.environ.get("STOKER_WORLD_SIZE", size)))
+    return ranks, int(os.environ.get("RANK", 0)) % ranks
 
-    def __init__(self, query: dict[str, object], first_rank: int = 0) -> None:
-        self.query = query
-        self.first_rank = first_rank
-        self.unfinished: dict[int, str] = {}
-        self._dropped: list[dict[str, Any]] = []
-        self._has_next = False
-        self._deadline = math.inf
 
-    def next_group(self, page: dict[str, Any]) -> list[RankGroup]:
-        """Returns the group behind this one, once. The job may have none of its ranks."""
-        ranks = [one["rank"] for one in page["missing"] if one.get("code") == "too_many_ranks"]
-        if self._has_next or not ranks and not self.first_rank:
-            return []
-        self._has_next = True
-        first = ranks[0] if ranks else self.first_rank + _RANKS
-        return [RankGroup({"attempt": self.query["attempt"], "rank": f"{first}-{first + _RANKS - 1}"}, first)]
+def worker_folder() -> Path:
+    folder = Path(os.environ.get("STOKER_TMPDIR") or tempfile.gettempdir(), f"stoker-member-{worker.gang().member}")
+    folder.mkdir(mode=0o700, exist_ok=True)
+    return folder
 
-    def lines(self, page: dict[str, Any]) -> Iterator[str]:
-        """Yields the lines that this page ends, and moves on behind it."""
-        self.query["cursor"] = page["cursor"]
-        self._dropped += [one for one in page["missing"] if one.get("code") == "dropped"]
-        for line in page["items"]:
-            text = self.unfinished.pop(line["rank"], "") + line["text"]
-            if line["open"] and len(text) < _MAX_LINE_CHARS:
-                self.unfinished[line["rank"]] = text
-            else:
-                yield text
 
-    def is_done(self, page: dict[str, Any], follow: bool) -> bool:
-        """Returns whether this page is the last one to read."""
-        if page["more"] or follow:
-            return not page["more"] and bool(page.get("complete"))
-        # Nodes need a moment to reconnect to a restarted controller.
-        self._deadline = min(self._deadline, time.monotonic() + _RECONNECT_SECONDS)
-        return time.monotonic() > self._deadline or all(one.get("code") != "unavailable" for one in page["missing"])
+def log(text: str) -> None:
+    sys.stderr.write(f"pid {os.getpid()} {text}\n")
 
-    def missing(self, last_page: dict[str, Any]) -> list[dict[str, Any]]:
-        """Returns the ranks of which lines were not read."""
-        lasting = [one for one in last_page["missing"] if one.get("code") not in ("too_many_ranks", "dropped")]
-        return self._dropped + lasting
+
+class Progress:
+    """Reports about once a second. A worker's step time is that of its slowest rank, without waits for others."""
+
+    def __init__(self, ranks: int, index: int) -> None:
+        self._index = index
+        self._files = [worker_folder() / f"step-seconds-{one}" for one in range(ranks)] if ranks > 1 else []
+        self._times: list[float] = []
+        self._reported_at = -math.inf
+
+    def add(self, seconds: float) -> None:
+        self._times.append(seconds)
+
+    def due(self) -> bool:
+        return time.monotonic() - self._reported_at >= 1
+
+    def report(self, step: int, total: int | None, metrics: dict[str, float]) -> None:
+        seconds = sorted(self._times)[len(self._times) // 2] if self._times else 0.0
+        self._times, self._reported_at = [], time.monotonic()
+        if self._index > 0:
+            with contextlib.suppress(OSError):
+                self._files[self._index].write_text(str(seconds))
+            return
+        for file in self._files[1:]:
+            with contextlib.suppress(OSError, ValueError):
+                seconds = max(seconds, float(file.read_text()))
+        worker.progress(step, total, **({"step_seconds": seconds} if seconds else {}) | metrics)

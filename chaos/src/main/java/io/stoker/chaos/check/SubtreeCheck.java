@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A queue's figures are the sums over it and the queues below, and no start passes a limit or a
 /// pause above its queue. It adds up the workers on the nodes, and uses no rule of the scheduler.
@@ -60,6 +61,10 @@ final class SubtreeCheck implements Check {
         if (!matters || !state.has(ClusterFeature.NESTED_LIMITS) || state.nextNodeId() >= 100) {
             return;
         }
+        checkQueues(started, state);
+    }
+
+    private void checkQueues(@Nullable JobSpec started, ClusterState state) {
         List<Worker> all = new ArrayList<>();
         state.nodes().forEach(node -> node.holders().forEach(all::add));
         spending.keySet()

@@ -37,20 +37,7 @@ class ReconnectIT {
             await(run, run.out(), "before");
             Shell.Running logs = up.shell().start("logs", "1", "-f");
             await(logs, logs.out(), "before");
-            Shell.Running submit =
-                    up.shell()
-                            .start(
-                                    "submit",
-                                    "--wait",
-                                    "--retries",
-                                    "0",
-                                    "--cpus",
-                                    "0.1",
-                                    "--",
-                                    "sh",
-                                    "-c",
-                                    script);
-            await(submit, submit.out(), "Submitted");
+            Shell.Running submit = startSubmit(up, script);
             // The job has read nothing yet, so most of this input is still unsent.
             Shell.Running piped =
                     up.shell()
@@ -75,13 +62,7 @@ class ReconnectIT {
             for (Shell.Running command : List.of(run, logs, submit, wait, piped, cut)) {
                 await(command, command.err(), "retrying");
             }
-            for (String[] first :
-                    new String[][] {{"logs", "1", "-f"}, {"service", "wait", "web"}}) {
-                Shell.Ran ran = up.shell().run(first);
-                assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
-                assertThat(ran.err()).doesNotContain("retrying");
-            }
-
+            assertFirstCallsFailAtOnce(up);
             // The first job ends while there is no agent to read its last output.
             Files.delete(gate);
             TestWaits.await()
@@ -101,6 +82,32 @@ class ReconnectIT {
             assertThat(piped.end().get().out()).isEqualTo("before\n" + (32 << 20) + "\n");
             assertThat(cut.end().get().code()).isNotZero();
             assertThat(cut.end().get().err()).contains("in the middle of its standard input");
+        }
+    }
+
+    private static Shell.Running startSubmit(LiveProcess up, String script) {
+        Shell.Running submit =
+                up.shell()
+                        .start(
+                                "submit",
+                                "--wait",
+                                "--retries",
+                                "0",
+                                "--cpus",
+                                "0.1",
+                                "--",
+                                "sh",
+                                "-c",
+                                script);
+        await(submit, submit.out(), "Submitted");
+        return submit;
+    }
+
+    private static void assertFirstCallsFailAtOnce(LiveProcess up) {
+        for (String[] first : new String[][] {{"logs", "1", "-f"}, {"service", "wait", "web"}}) {
+            Shell.Ran ran = up.shell().run(first);
+            assertThat(ran.code()).isEqualTo(ExitCode.UNREACHABLE);
+            assertThat(ran.err()).doesNotContain("retrying");
         }
     }
 

@@ -34,6 +34,7 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.gang.WholeNodes;
 import io.stoker.model.gang.WorkerRetries;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.model.text.HostList;
 import io.stoker.model.text.Plural;
 import java.util.ArrayList;
@@ -437,6 +438,7 @@ public final class JobVerb extends NamedVerb {
                                     !List.of(
                                                     WorkerRetries.LABEL,
                                                     WholeNodes.LABEL,
+                                                    Interactive.INPUT,
                                                     JobFiles.RELATIVE_WORKDIR)
                                             .contains(label.getKey()))
                             .map(label -> label.getKey() + "=" + label.getValue())

@@ -209,6 +209,16 @@ public final class LinePages {
         if (end.isPresent() || !follow && !page.more()) {
             bars.flush();
         }
+        int silent = noteMissing(page, several || isLabelled() && !follow);
+        known |= !page.items().isEmpty() || silent < page.ranks();
+        cursor = page.cursor();
+        more = page.more();
+        watched = Boolean.TRUE.equals(page.watched());
+        return more || !page.items().isEmpty();
+    }
+
+    /// {@return how many ranks did not answer}
+    private int noteMissing(LogLines page, boolean always) {
         int silent = 0;
         for (LogLines.MissingRank one : page.missing()) {
             if ("too_many_ranks".equals(one.code())) {
@@ -228,15 +238,11 @@ public final class LinePages {
             if (lost || "dropped".equals(one.code())) {
                 loss.why = "rank %d: %s".formatted(one.rank(), missing);
             }
-            if (!page.items().isEmpty() || several || isLabelled() && !follow || lost) {
+            if (!page.items().isEmpty() || always || lost) {
                 say(note);
             }
         }
-        known |= !page.items().isEmpty() || silent < page.ranks();
-        cursor = page.cursor();
-        more = page.more();
-        watched = Boolean.TRUE.equals(page.watched());
-        return more || !page.items().isEmpty();
+        return silent;
     }
 
     private Json named(Json line) {

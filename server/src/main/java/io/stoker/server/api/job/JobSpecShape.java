@@ -77,8 +77,7 @@ public final class JobSpecShape {
                 roles(spec),
                 topology(spec),
                 checkpoint(spec),
-                new JobSpecification.Preemption(
-                        spec.preemption().preemptible(), spec.preemption().minRunMillis() / 1000.0),
+                preemption(spec),
                 spec.held(),
                 spec.externalId().orElse(null),
                 Json.orNull(spec.dependencies().text()),
@@ -109,6 +108,11 @@ public final class JobSpecShape {
                 spec.setupKey().orElse(null),
                 Matrix.of(spec).map(Matrix::lists).orElse(Map.of()),
                 List.copyOf(spec.privateVariables().names()));
+    }
+
+    private static JobSpecification.Preemption preemption(JobSpec spec) {
+        return new JobSpecification.Preemption(
+                spec.preemption().preemptible(), spec.preemption().minRunMillis() / 1000.0);
     }
 
     private static JobSpecification.WholeNodes wholeNodes(WholeNodes whole) {
