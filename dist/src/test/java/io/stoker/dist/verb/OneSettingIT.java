@@ -410,7 +410,7 @@ class OneSettingIT {
             case BUDGET_MODE -> "hard soft";
             case IDLE_ACTION -> "cancel requeue";
             case COUNT, JOBS, GPUS, GPU_TIME, DOLLARS, CORES -> "2 3";
-            case DURATION, WINDOW -> "90 80";
+            case DURATION, WINDOW -> "390 380";
             case MEMORY -> "3Gi 4Gi";
             case NETWORK -> "40Gbps 50Gbps";
             case PRIORITY -> "100 200";

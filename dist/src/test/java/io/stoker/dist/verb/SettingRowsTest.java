@@ -169,7 +169,7 @@ class SettingRowsTest {
             case IDLE_ACTION -> "cancel";
             case COUNT, JOBS -> "2";
             case GPUS, GPU_TIME, DOLLARS, CORES -> "2.125";
-            case DURATION, WINDOW -> "90.5";
+            case DURATION, WINDOW -> "390.5";
             case MEMORY -> "3Gi";
             case NETWORK -> "40Gbps";
             case PRIORITY -> "high";

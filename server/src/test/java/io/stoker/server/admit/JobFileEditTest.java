@@ -33,7 +33,7 @@ class JobFileEditTest {
                         .map(line -> line.split("; "))
                         .filter(cells ->
                                 !cells[0].matches("user|schedule|privateEnv")
-                                        && !cells[1].equals("[data]"))
+                                        && !cells[1].matches("\\[(data)?]"))
                         .map(cells -> cells[0] + ": " + cells[1]);
         return Stream.concat(
                         rows,
