@@ -87,8 +87,7 @@ public record PendingJob(
                         ran.firstStartedAt(),
                         progress.endedAt(),
                         false,
-                        progress.arrivedAt(),
-                        Math.max(0, startedAt - waitsSince())));
+                        progress.arrivedAt()));
     }
 
     /// {@return this job, which waited until `startedAt` (0 when it has not started) and ran since,
@@ -114,7 +113,6 @@ public record PendingJob(
                         ran.firstStartedAt(),
                         now,
                         progress.thrashing(),
-                        arrivedAt(),
-                        0));
+                        arrivedAt()));
     }
 }

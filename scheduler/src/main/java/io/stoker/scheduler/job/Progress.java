@@ -13,17 +13,15 @@ import io.stoker.model.image.JobImage;
 /// @param endedAt when its last attempt ended, epoch ms; 0 before
 /// @param thrashing whether its last attempts were all preempted soon after they began
 /// @param arrivedAt its place in the order of arrival, epoch ms; 0 before it has run
-/// @param waitedMillis for a job that runs, how long it waited for this attempt; else 0
 public record Progress(
         long attainedGpuMillis,
         long keptMillis,
         long firstStartedAt,
         long endedAt,
         boolean thrashing,
-        long arrivedAt,
-        long waitedMillis) {
+        long arrivedAt) {
     public Progress(long attainedGpuMillis, long keptMillis, long firstStartedAt, long endedAt) {
-        this(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, false, 0, 0);
+        this(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, false, 0);
     }
 
     /// Never ran.
@@ -41,7 +39,7 @@ public record Progress(
                         && endedAt == 0
                         && arrivedAt == 0
                 ? NONE
-                : new Progress(attained, keptMillis, firstStartedAt, endedAt, false, arrivedAt, 0);
+                : new Progress(attained, keptMillis, firstStartedAt, endedAt, false, arrivedAt);
     }
 
     /// {@return what the job of this image has behind it}
@@ -66,20 +64,13 @@ public record Progress(
                 firstStartedAt == 0 ? startedAt : firstStartedAt,
                 untilAt,
                 false,
-                arrivedAt,
-                0);
+                arrivedAt);
     }
 
     public Progress withThrashing(boolean value) {
         return value == thrashing
                 ? this
                 : new Progress(
-                        attainedGpuMillis,
-                        keptMillis,
-                        firstStartedAt,
-                        endedAt,
-                        value,
-                        arrivedAt,
-                        waitedMillis);
+                        attainedGpuMillis, keptMillis, firstStartedAt, endedAt, value, arrivedAt);
     }
 }

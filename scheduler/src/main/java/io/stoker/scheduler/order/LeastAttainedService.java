@@ -74,29 +74,4 @@ public record LeastAttainedService(int ageingPerHour) implements Order {
     private long millisPerQueue() {
         return POINTS_PER_QUEUE * MILLIS_PER_HOUR / ageingPerHour;
     }
-
-    @Override
-    public Order forPreemption() {
-        return ageingPerHour == 0 ? this : new Promoted(millisPerQueue());
-    }
-
-    /// A running job stays in the queue that it rose to by waiting, or it would be preempted at
-    /// once.
-    private record Promoted(long millisPerQueue) implements Order {
-        @Override
-        public long major(PendingJob job) {
-            long rose = job.progress().waitedMillis() / millisPerQueue;
-            return Math.max(0, queueOf(job.progress().attainedGpuMillis()) - rose);
-        }
-
-        @Override
-        public long minor(PendingJob job) {
-            return 0;
-        }
-
-        @Override
-        public boolean sinksWhileRunning() {
-            return true;
-        }
-    }
 }
