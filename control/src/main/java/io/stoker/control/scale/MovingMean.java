@@ -7,6 +7,8 @@ final class MovingMean {
     /// A power of two, so that finding a slot takes no division.
     private static final int RING_SIZE = SLOTS + 2;
 
+    private static final int RING_MASK = RING_SIZE - 1;
+
     private final long spanMillis;
     private final long slotMillis;
     private final double[] integrals = new double[RING_SIZE];
@@ -21,14 +23,14 @@ final class MovingMean {
     void add(long fromAt, long toAt, double level) {
         long last = Math.floorDiv(toAt, slotMillis);
         for (long slot = Math.max(newestSlot + 1, last - SLOTS - 1); slot <= last; slot++) {
-            integrals[index(slot)] = 0;
+            integrals[(int) slot & RING_MASK] = 0;
         }
         newestSlot = last;
         long startAt = Math.max(fromAt, (last - SLOTS - 1) * slotMillis);
         for (long slot = Math.floorDiv(startAt, slotMillis); slot <= last; slot++) {
             long millis =
                     Math.min(toAt, (slot + 1) * slotMillis) - Math.max(startAt, slot * slotMillis);
-            integrals[index(slot)] += level * millis;
+            integrals[(int) slot & RING_MASK] += level * millis;
         }
     }
 
@@ -41,13 +43,9 @@ final class MovingMean {
         double millis = (first + 1) * slotMillis - startAt;
         // A running sum would keep rounding errors, so that an idle service never came back to 0.
         for (long slot = first; slot <= newestSlot; slot++) {
-            sum += integrals[index(slot)] * millis / slotMillis;
+            sum += integrals[(int) slot & RING_MASK] * millis / slotMillis;
             millis = slotMillis;
         }
         return sum / Math.min(spanMillis, coveredMillis);
-    }
-
-    private static int index(long slot) {
-        return (int) slot & (RING_SIZE - 1);
     }
 }

@@ -65,16 +65,13 @@ public final class QuotaTree {
         return used[node.index()];
     }
 
-    private long taken(Node node) {
-        return Math.max(0, used(node) - node.kept());
-    }
-
     /// {@return whether a branch stays within its quota when a leaf in it takes more} Quota that is
     /// not lent counts neither for nor against the branches above.
     boolean staysWithin(Node branch, Node leaf, long gpuMilli) {
         long more = gpuMilli;
         for (Node node = leaf; node != branch; node = node.parent()) {
-            more = Math.max(0, used(node) + more - node.kept()) - taken(node);
+            long beyondKept = used[node.index()] - node.kept();
+            more = Math.max(0, beyondKept + more) - Math.max(0, beyondKept);
         }
         return more == 0 || used(branch) + more <= branch.quota();
     }
@@ -117,11 +114,12 @@ public final class QuotaTree {
         long above = line.getFirst().quota() + unassigned - used(line.getFirst());
         for (int i = 1; i < line.size(); i++) {
             Node node = line.get(i);
-            long fromAbove = Math.min(node.lent() - taken(node) + node.borrow(), above);
-            above =
-                    Math.max(
-                            node.quota() - used(node),
-                            Math.max(0, node.kept() - used(node)) + fromAbove);
+            long inUse = used[node.index()];
+            long quota = node.quota();
+            long kept = node.kept();
+            long taken = Math.max(0, inUse - kept);
+            long fromAbove = Math.min(quota - kept - taken + node.borrow(), above);
+            above = Math.max(quota - inUse, Math.max(0, kept - inUse) + fromAbove);
         }
         return above;
     }

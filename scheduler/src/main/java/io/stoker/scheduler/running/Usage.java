@@ -105,14 +105,15 @@ final class Usage {
 
     /// {@return one amount that is held, plus its average at a time}
     long withAverage(long now, int average, long held, long halfLifeMillis) {
-        return isNone() || halfLifeMillis <= 0
-                ? held
-                : held
-                        + (averageAt(
-                                        average,
-                                        held,
-                                        HalfLife.factor(Math.max(0, now - at), halfLifeMillis))
-                                >> SHIFT);
+        if (isNone() || halfLifeMillis <= 0) {
+            return held;
+        }
+        // Nothing has decayed within the millisecond of the last count.
+        long then =
+                now <= at
+                        ? averages[average]
+                        : averageAt(average, held, HalfLife.factor(now - at, halfLifeMillis));
+        return held + (then >> SHIFT);
     }
 
     /// {@return GPU-milliseconds, in thousandths, held in the window that `now` lies in}
