@@ -78,7 +78,8 @@ def setup_runs_once_for_each_user_and_content() -> None:
         made = result(first)
         assert made.startswith("42001 torch ")
         write("project/train.py", f"edited after {first}")
-        assert result(submit(**keys)) == made
+        second = submit(**keys)
+        assert result(second) == made, (log(first), log(second))
         other = submit("bob", **keys)
         assert result(other, "bob").startswith("42002 torch ")
         write("project/needs.txt", "jax")

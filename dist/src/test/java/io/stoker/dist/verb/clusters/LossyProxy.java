@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -69,6 +70,9 @@ final class LossyProxy implements AutoCloseable {
             server.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
             server.getOutputStream()
                     .write(in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0));
+            if (head.toLowerCase(Locale.ROOT).contains("\r\nupgrade:")) {
+                Thread.ofVirtual().start(() -> tunnel(in, server));
+            }
             if (isSubmission(head) && answersToLose.getAndDecrement() > 0) {
                 server.getInputStream().readAllBytes();
             } else {
@@ -76,6 +80,14 @@ final class LossyProxy implements AutoCloseable {
             }
         } catch (IOException gone) {
             // The client sees a closed connection.
+        }
+    }
+
+    private static void tunnel(InputStream from, Socket server) {
+        try (server) {
+            from.transferTo(server.getOutputStream());
+        } catch (IOException gone) {
+            // The other direction ends too.
         }
     }
 
