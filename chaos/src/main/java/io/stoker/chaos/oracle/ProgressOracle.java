@@ -115,7 +115,8 @@ public final class ProgressOracle {
 
     private boolean outranks(Job job, Job victim) {
         return queues.tier(job) > queues.tier(victim)
-                || policy.order().equals("priority")
+                || queues.tier(job) == queues.tier(victim)
+                        && policy.order().equals("priority")
                         && !policy.preemption().equals(PolicySpec.TIER_PREEMPTION)
                         && queues.knowsOrderOfOneUser()
                         && victim.pending().priority() < job.pending().priority();
