@@ -63,6 +63,7 @@ class RestoreIT {
                         .with(Setting.HTTP, FreePorts.nextAddress(), "test")
                         .with(Setting.RAFT, FreePorts.nextAddress(), "test")
                         .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
+                        .with(Setting.JOB_USER, "shared", "test")
                         .with(Setting.GPUS, "2", "test");
         ClusterProcess first = controller();
         try (var _ = agent("n1")) {
