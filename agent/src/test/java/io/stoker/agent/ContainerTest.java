@@ -118,6 +118,15 @@ class ContainerTest {
     }
 
     @Test
+    void outputAndErrorsReachTheLogInTheirOrder() {
+        String text = "n=0; while [ $n -lt 500 ]; do echo out; echo err >&2; n=$((n + 1)); done";
+        controller.start(1, 1, 0, inside(text));
+
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isZero();
+        assertThat(controller.log(1, 1, 0)).isEqualTo("out\nerr\n".repeat(500));
+    }
+
+    @Test
     void isAskedToSaveAndToldToStopAsOutside() {
         JobSpec job =
                 inside(

@@ -20,6 +20,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.worker.Order;
+import io.stoker.model.interactive.Streams;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +75,9 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
             fi
             exit "$code"
             """;
+
+    /// runc copies each stream through a pipe of its own, so lines could pass each other.
+    private static final String ONE_STREAM = "exec 2>&1\n";
 
     /// {@return the image that a job asks for}
     public Image image(Order.StartWorker order, boolean asAnotherUser)
@@ -185,7 +189,9 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
         if (image.hasShell()) {
             String stopFile = directory.stopFile().toString();
             String timedOutFile = directory.timedOutFile().toString();
-            command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile, timedOutFile));
+            boolean apart = Streams.of(order.spec().labels()).output() == Streams.Output.APART;
+            String init = apart ? INIT : ONE_STREAM + INIT;
+            command.addAll(List.of("/bin/sh", "-c", init, "stoker-init", stopFile, timedOutFile));
         }
         command.addAll((entersItself ? program.after(Handover.entering(work)) : program).words());
         return of(directory)
