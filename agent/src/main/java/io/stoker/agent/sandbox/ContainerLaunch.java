@@ -19,8 +19,8 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.ScriptImage;
-import io.stoker.model.worker.Order;
 import io.stoker.model.interactive.Streams;
+import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,7 +189,9 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
         if (image.hasShell()) {
             String stopFile = directory.stopFile().toString();
             String timedOutFile = directory.timedOutFile().toString();
-            boolean apart = Streams.of(order.spec().labels()).output() == Streams.Output.APART;
+            boolean apart =
+                    Files.exists(directory.pipes())
+                            && Streams.of(order.spec().labels()).output() == Streams.Output.APART;
             String init = apart ? INIT : ONE_STREAM + INIT;
             command.addAll(List.of("/bin/sh", "-c", init, "stoker-init", stopFile, timedOutFile));
         }
