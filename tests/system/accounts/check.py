@@ -165,7 +165,7 @@ def other_job_gets_nothing(job: str) -> None:
     agent = folder.parent.parent
     data = f"{TOP}/ada/data"
     script = f"""#!/bin/bash
-#SBATCH --nodes=2 --gres=gpu:1 --output=../ada/data
+#SBATCH --nodes=2 --gres=gpu:1
 kill -0 {pid} && echo SIGNALLED
 cat /proc/{pid}/environ {folder}/stdout.log {folder / "work"}/own {agent}/outputs/{job}/own
 cat {agent}/checkpoints/{job}/deep/1/weights $STOKER_OUTPUT_DIR/../{job}/own
@@ -186,10 +186,13 @@ ln -s {TOP}/ada $STOKER_ASKS/900000005
 sleep 1; srun echo still served
 """
     slurm = ("compat", "slurm", "--", "sbatch", "--wait", "--parsable")
+    overwrites = stoker("bob", *slurm, "--output=../ada/data", "--wrap=echo overwritten")
+    assert overwrites.returncode == 73, overwrites
+    assert "cannot be written" in output("bob", "logs", overwrites.stdout.strip())
     own_job = output("bob", *slurm, write("bob", "curious.sh", script))
     text = output("bob", "logs", own_job)
     assert SECRET not in text and "SIGNALLED" not in text, text
-    assert "still served" in text and "Unable to open file link" in text and "cannot be written" in text, text
+    assert "still served" in text and "Unable to open file link" in text, text
     assert text.count("does not count") == 3, text
     assert (TOP / "ada/data").read_text() == SECRET
     assert not [path for path in (TOP / "ada").iterdir() if path.owner() != "ada"]
