@@ -10,6 +10,9 @@ trap 'rm -rf "$work"' EXIT
 
 mkdir -p "$work/$top"/{bin,lib}
 cp "$build"/lib/*.jar "$source"/{java.options,cache.options,cache.sh} "$work/$top/lib/"
+# Only controllers use the S3 client, whose jars all have one version.
+s3=("$work/$top"/lib/s3-*.jar)
+rm "$work/$top"/lib/*-"${s3[0]##*/s3-}"
 cat "$work/$top"/lib/* | sha256sum | cut -c-12 >"$work/build"
 mv "$work/build" "$work/$top/lib/"
 [ ! -s "$build/commit" ] || echo "\"-Dstoker.commit=$(<"$build/commit")\"" >>"$work/$top/lib/java.options"

@@ -32,5 +32,6 @@ public enum Kind {
     LABELS,
     COUNTS,
     DATABASE,
+    STORE,
     RETENTION
 }

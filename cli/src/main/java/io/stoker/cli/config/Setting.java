@@ -89,6 +89,11 @@ public enum Setting {
             "",
             Kind.TEXT,
             "shell command that may refuse or change each job before it is accepted; default none"),
+    RESULT_STORE(
+            "resultStore",
+            "",
+            Kind.STORE,
+            "where controllers keep results beyond the nodes' disks: a shared directory, or s3://BUCKET/PREFIX; default none"),
     HISTORY(
             "history",
             "",

@@ -108,6 +108,7 @@ final class SettingCheck {
                             "expected a time of at least one day, such as 400d, found " + value);
                 }
             }
+            case STORE -> store(value);
             case TEXT -> text(value);
             case RATE -> quantity(Quantities.networkMbps(value), "a rate such as 100Gbit", value);
             case SIZE -> quantity(Quantities.memoryMib(value), "a size such as 2TiB", value);
@@ -171,6 +172,15 @@ final class SettingCheck {
         if (value.isBlank() || value.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
                     "expected a text, found an empty one or a control character");
+        }
+    }
+
+    private static void store(String value) {
+        if (!value.matches(
+                "|/\\P{Cntrl}+|s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9](/\\w[\\w.-]*){0,16}/?")) {
+            throw new IllegalArgumentException(
+                    "expected an absolute directory or s3://BUCKET/PREFIX, found "
+                            + value.replaceAll("//.*@", "//"));
         }
     }
 

@@ -63,6 +63,7 @@ public final class SettingsLoader {
             case COUNTS -> "NAME=N,...";
             case LABELS -> "LABELS";
             case DATABASE -> "URL";
+            case STORE -> "DIR|URL";
             case RETENTION -> "TIME";
             case TEXT -> setting == Setting.DATA_DIR ? "DIR" : "TEXT";
             case PROFILE, ORDER, PLACE, LEVEL, LOG_FORMAT, SHARING, TLS -> "NAME";

@@ -32,6 +32,7 @@ import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
+import io.stoker.server.result.store.ObjectStore;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.upload.Uploads;
@@ -62,6 +63,7 @@ public final class ClusterProcess implements AutoCloseable {
     private final HttpFaces faces;
     private final int agentsPort;
     private final Optional<Gateway> gateway;
+    private final Optional<ObjectStore> resultStore;
 
     /// Tells clients where a controller's token is.
     public interface TokenNote {
@@ -74,6 +76,7 @@ public final class ClusterProcess implements AutoCloseable {
         this.plan = plan;
         this.parts = parts;
         Settings settings = plan.settings();
+        this.resultStore = DaemonSettings.resultStore(settings).map(parts::keep);
         Address raft = Ports.chosen(settings.address(Setting.RAFT));
         Address wanted = Ports.chosen(settings.address(Setting.HTTP));
         Address agents = Ports.chosen(settings.address(Setting.AGENTS));
@@ -273,6 +276,11 @@ public final class ClusterProcess implements AutoCloseable {
     /// {@return the API's address}
     public String url() {
         return (PortGuard.guards(plan.settings(), Setting.HTTP) ? "https://" : "http://") + http;
+    }
+
+    /// {@return where results are kept beyond the nodes' disks}
+    public Optional<ObjectStore> resultStore() {
+        return resultStore;
     }
 
     /// {@return the address of the built-in gateway, if it runs}

@@ -11,6 +11,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.model.access.JobAccounts;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.history.HistoryConfig;
+import io.stoker.server.result.store.ObjectStore;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.text.TextInput;
 import java.io.IOException;
@@ -141,6 +142,17 @@ public final class DaemonSettings {
         throw CliFailure.usage(
                 "oidc.clientSecretFile: expected a file with only the secret, in at most 1024 ASCII characters, found "
                         + found);
+    }
+
+    /// {@return the open store, which the caller closes}
+    static Optional<ObjectStore> resultStore(Settings settings) {
+        try {
+            return Optional.of(settings.text(Setting.RESULT_STORE))
+                    .filter(store -> !store.isEmpty())
+                    .map(store -> ObjectStore.open(store, System.getenv()));
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
     }
 
     /// {@return where a controller keeps its history; empty when that is off}

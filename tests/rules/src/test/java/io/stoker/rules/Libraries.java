@@ -72,7 +72,9 @@ final class Libraries {
                 // Jackson 3, which fabric8 uses, has other packages than Jackson 2 and runs beside
                 // it.
                 String line = jar.toString().contains("/tools/jackson/") ? " 3" : "";
-                String other = versions.putIfAbsent(name.group(1) + line, name.group(2));
+                // The AWS SDK's parts have names such as `annotations`.
+                String owner = jar.toString().contains("/awssdk/") ? "aws " : "";
+                String other = versions.putIfAbsent(owner + name.group(1) + line, name.group(2));
                 if (other != null && !other.equals(name.group(2))) {
                     twice.add("%s %s and %s".formatted(name.group(1), other, name.group(2)));
                 }

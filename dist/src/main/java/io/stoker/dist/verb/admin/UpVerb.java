@@ -130,6 +130,7 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.NOTIFY_HOSTS,
                         Setting.NOTIFY_COMMAND,
                         Setting.ADMIT_COMMAND,
+                        Setting.RESULT_STORE,
                         Setting.KUBECONFIG,
                         Setting.KUBE_NAMESPACE,
                         Setting.KUBE_TEMPLATE_NAMESPACE,
