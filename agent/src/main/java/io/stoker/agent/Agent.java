@@ -189,10 +189,12 @@ public final class Agent implements AutoCloseable {
         journal.ends().keySet().forEach(known::ended);
 
         var copies = new InputCopies(directories, config.outputs());
+        var retention = new Retention(directories.workers(), config.logs());
+        var caches = new NodeCaches(retention, processes, config.outputs(), running);
         this.oldFiles =
                 new OldFiles(
-                        new Retention(directories.workers(), config.logs()),
-                        new EndedFolders(directories, config.outputs()),
+                        retention,
+                        new EndedFolders(directories, config.outputs(), caches),
                         processes.setups(),
                         copies,
                         running,
@@ -231,7 +233,7 @@ public final class Agent implements AutoCloseable {
                         slurm,
                         tunnels,
                         pulls,
-                        jobs -> pruner.execute(() -> oldFiles.prune(jobs)),
+                        jobs -> pruner.execute(() -> processes.cleanUp(() -> oldFiles.prune(jobs))),
                         list -> SecureLines.learn(config.credentials(), list));
         var speaker =
                 new Wire.Speaker(

@@ -44,9 +44,9 @@ final class ForeignFiles {
     private static final int MAX_LINEAGE_BYTES = 4_096;
     private static final long SHARED_READ_MILLIS = 1_000;
 
-    /// A job's folder, a worker's folder, or a note about a job's folders.
+    /// A job's folder or an entry beside it, a worker's folder, or a note about a job's folders.
     private static final Pattern NUMBERED =
-            Pattern.compile("(?:\\.keep-|\\.user-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+)?");
+            Pattern.compile("(?:\\.keep-|\\.user-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+|\\.[a-z].*)?");
 
     private final Path data;
     private final Directories directories;

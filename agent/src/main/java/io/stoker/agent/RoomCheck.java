@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Starts the clean-up before its usual time when the disk becomes nearly full, and again when a
-/// worker ends on such a disk. Also reads the times of early deletions. One thread calls it, once a
-/// second.
+/// Starts the clean-up before its usual time: while less than a fifth of the disk is free, for each
+/// hundredth that it loses, when it becomes nearly full, and when a worker ends on such a disk. Also
+/// reads the times of early deletions. One thread calls it, once a second.
 final class RoomCheck {
     /// A clean-up reads every ended worker's folder.
     private static final int PAUSE_LOOKS = 5;
@@ -20,7 +20,12 @@ final class RoomCheck {
     private final Runnable cleanUp;
     private final Consumer<Map<String, Long>> deletedEarly;
     private Set<WorkerKey> before = Set.of();
-    private boolean due = true;
+    private boolean due;
+    private boolean wasFull;
+
+    /// Since the last clean-up that this has started.
+    private long mostFreeBytes;
+
     private int pause;
 
     /// @param running a live view of the agent's workers
@@ -38,16 +43,21 @@ final class RoomCheck {
     void look() {
         deletedEarly.accept(new EarlyDeletions(data).times());
         pause = Math.max(0, pause - 1);
-        if (!DiskSpace.of(data).nearlyFull()) {
-            due = true;
-            return;
-        }
+        DiskSpace disk = DiskSpace.of(data);
         Set<WorkerKey> now = Set.copyOf(running);
-        due |= !now.containsAll(before);
+        mostFreeBytes = Math.max(mostFreeBytes, disk.freeBytes());
+        due |=
+                disk.shortOfAFifth() > 0
+                                && mostFreeBytes - disk.freeBytes() >= disk.totalBytes() / 100
+                        || disk.nearlyFull() && !now.containsAll(before);
+        // This one does not wait, because a worker is about to be ended.
+        boolean becameFull = disk.nearlyFull() && !wasFull;
         before = now;
-        if (due && pause == 0) {
+        wasFull = disk.nearlyFull();
+        if (becameFull || due && pause == 0) {
             due = false;
             pause = PAUSE_LOOKS;
+            mostFreeBytes = disk.freeBytes();
             cleanUp.run();
         }
     }

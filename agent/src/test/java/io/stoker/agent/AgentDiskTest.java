@@ -1,5 +1,7 @@
 package io.stoker.agent;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -103,6 +105,52 @@ class AgentDiskTest {
         } finally {
             stopAgent();
             agent = null;
+            run("umount", "-l", directory);
+        }
+    }
+
+    @Test
+    void endsWhoFillsItsOutputsAndNotWhoAppendsToALargerFile() throws Exception {
+        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", directory), "no mounts");
+        try {
+            start(AgentConfig.of("node-1", directory.resolve("agent")));
+            // The pause lets the agent measure the worker while the disk has room.
+            String appends =
+                    "head -c 30M /dev/zero >table; sleep 4; echo written;"
+                            + " while :; do echo row >>table || :; sleep 0.2; done 2>/dev/null";
+            controller.start(1, 1, 0, AgentProcessTest.script(appends));
+            controller.awaitRunning(1, "written");
+
+            String fills = "cd $STOKER_OUTPUT_DIR; " + FILL.formatted(100);
+            controller.start(2, 1, 0, AgentProcessTest.script(fills));
+
+            assertThat(controller.awaitExited(2, 1, 0).getMessage()).contains("disk was full");
+            assertThat(controller.said())
+                    .noneMatch(said -> said.hasExited() && said.getExited().getJobId() == 1);
+        } finally {
+            stopAgent();
+            agent = null;
+            run("umount", "-l", directory);
+        }
+    }
+
+    @Test
+    void cleansUpWhenLessThanAFifthIsFree() throws Exception {
+        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", directory), "no mounts");
+        try {
+            var looks = new AtomicInteger();
+            var room = new RoomCheck(directory, Set.of(), looks::incrementAndGet, _ -> {});
+            room.look();
+            Files.write(directory.resolve("most"), new byte[36 << 20]);
+            room.look();
+            assertThat(looks).hasValue(0);
+            Files.write(directory.resolve("more"), new byte[4 << 20]);
+            room.look();
+            assertThat(looks).hasValue(1);
+            Files.write(directory.resolve("rest"), new byte[8_000_000]);
+            room.look();
+            assertThat(looks).as("a nearly full disk does not wait").hasValue(2);
+        } finally {
             run("umount", "-l", directory);
         }
     }

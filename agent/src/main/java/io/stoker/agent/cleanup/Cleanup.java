@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One round that brings folders on one disk within one limit, as [Eviction] says.
+/// One round that brings folders on one disk within one limit, or makes room, as [Eviction] says.
 public final class Cleanup {
     /// Begins the name of a cache entry that is being deleted.
     public static final String REMOVED = "removed-";
@@ -101,13 +101,48 @@ public final class Cleanup {
         }
         if (disk.nearlyFull()) {
             // Caches go within their limit too, before a worker is stopped for the disk.
-            items.replaceAll(one -> one.kind() == Kind.RESULT ? pinned(one) : one);
+            pinAllBut(Kind.CACHE);
             deleteDownTo(
                     usedBytes - lackingBytes,
                     lackingBytes - (usedBytes - Eviction.bytes(items)),
                     "early, because the disk was nearly full");
         }
         return results;
+    }
+
+    /// Frees a fifth of a disk, with caches before results. If all of them are too little for that,
+    /// it aims at the room below which the alert fires. If they are too little for that too, others
+    /// have filled the disk, and they stay until it is nearly full.
+    ///
+    /// @param caches rounds on the same disk, whose results stay
+    /// @return how many results it deleted
+    public int makeRoom(DiskSpace disk, List<Cleanup> caches) throws IOException {
+        long freeableBytes = pinAllBut(Kind.RESULT);
+        for (Cleanup round : caches) {
+            freeableBytes += round.pinAllBut(Kind.CACHE);
+        }
+        long goalBytes =
+                freeableBytes >= disk.shortOfAFifth() ? disk.shortOfAFifth() : disk.shortOf(0);
+        if (freeableBytes < goalBytes && !disk.nearlyFull()) {
+            return 0;
+        }
+        String why =
+                "early, because less than a fifth of the disk was free (%s of %s)"
+                        .formatted(size(disk.freeBytes()), size(disk.totalBytes()));
+        for (Cleanup round : caches) {
+            long usedBytes = Eviction.bytes(round.items);
+            round.deleteDownTo(usedBytes - goalBytes, goalBytes, why);
+            goalBytes -= usedBytes - Eviction.bytes(round.items);
+        }
+        return deleteDownTo(Eviction.bytes(items) - goalBytes, goalBytes, why);
+    }
+
+    /// {@return what deleting all items of this kind would free}
+    private long pinAllBut(Kind kind) {
+        use.finish();
+        items.replaceAll(one -> one.kind() == kind ? one : pinned(one));
+        return Eviction.bytes(items)
+                - Eviction.bytes(items.stream().filter(one -> one.kind() != kind).toList());
     }
 
     private int deleteDownTo(long limitBytes, long lackingBytes, String why) throws IOException {

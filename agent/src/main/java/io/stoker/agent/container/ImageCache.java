@@ -57,10 +57,15 @@ public final class ImageCache {
 
     /// Deletes the folders of accounts without containers while all are too large.
     public void prune() throws IOException {
-        if (!Files.isDirectory(top)) {
-            return;
-        }
+        round().enforce("nodeImageCache", limitMib << 20, DiskSpace.of(top));
+    }
+
+    /// {@return the folders of all accounts}
+    public Cleanup round() throws IOException {
         var cleanup = new Cleanup(top.resolveSibling(""), Subject.IMAGES);
+        if (!Files.isDirectory(top)) {
+            return cleanup;
+        }
         for (Path account : list(top)) {
             if (account.resolve(FILES).resolve(DELETED).toFile().delete()) {
                 new EarlyDeletions(top.resolveSibling("")).note(Subject.IMAGES);
@@ -74,7 +79,7 @@ public final class ImageCache {
                     inUse(account) ? Kind.PINNED : Kind.CACHE,
                     account.toFile().lastModified());
         }
-        cleanup.enforce("nodeImageCache", limitMib << 20, DiskSpace.of(top));
+        return cleanup;
     }
 
     private synchronized boolean moveIfUnused(Path account, Path to) throws IOException {

@@ -46,6 +46,11 @@ public record DiskSpace(long freeBytes, long totalBytes, long freeInodes, long t
         return Math.max(0, totalBytes / ROOM_PART + bytes - freeBytes);
     }
 
+    /// {@return what must be deleted for a fifth of the disk to be free}
+    public long shortOfAFifth() {
+        return Math.max(0, totalBytes / 5 - freeBytes);
+    }
+
     /// {@return whether running workers are about to fail for lack of space}
     public boolean nearlyFull() {
         return freeBytes < nearlyFullBytes();

@@ -1,5 +1,9 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.workdir.ResultSync;
+import io.stoker.agent.os.Inode;
+import java.util.Optional;
+import java.util.stream.Stream;
 import io.stoker.agent.cleanup.DiskUse;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
@@ -21,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Ends workers whose folders outgrow the scratch space they asked for, and, when the disk is
-/// nearly full, the one that wrote most of what filled it. It deletes nothing: their files are then
+/// nearly full, the one whose folders grew most while it filled. It deletes nothing: their files are then
 /// those of any ended worker.
 ///
 /// Looking costs one question to the file system. Folders are measured, in the background and with
 /// the lowest priority, only when the disk has filled by as much as the worker nearest to its limit
-/// has left, and once a minute.
+/// has left or by a [DiskBlame#stepBytes], and once a minute for a new worker, under a limit, or on a disk that lacks room.
 final class DiskWatch {
     private static final Duration DU_TIMEOUT = Duration.ofMinutes(30);
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -34,19 +38,23 @@ final class DiskWatch {
     private static final long MEASURE_MILLIS = 60_000;
     private static final long MEASURE_FULL_MILLIS = 5_000;
 
-    /// The clean-up of caches gets this long to make room.
+    /// The clean-up gets this long to begin, and then that long to make room.
     private static final long CLEAN_UP_MILLIS = 3_000;
+
+    private static final long MAX_CLEAN_UP_MILLIS = 60_000;
 
     private final Path workers;
     private final StopSignals stops;
     private final AtomicBoolean measuring = new AtomicBoolean();
     private final Map<WorkerKey, Long> limits = new HashMap<>();
     private volatile Map<WorkerKey, Long> sizes = Map.of();
+    private volatile Map<Path, Long> folderSizes = Map.of();
+    private volatile boolean cleaning;
     private long lookedAt = Long.MIN_VALUE / 2;
     private long measuredAt = Long.MIN_VALUE / 2;
     private long freeThen;
     private long fullSince = Long.MAX_VALUE;
-    private DiskBlame blame = new DiskBlame(System.currentTimeMillis(), System.currentTimeMillis());
+    private DiskBlame blame = new DiskBlame(System.currentTimeMillis());
 
     /// @param workers the folder that holds the workers' folders
     DiskWatch(Path workers, StopSignals stops) {
@@ -54,9 +62,19 @@ final class DiskWatch {
         this.stops = stops;
     }
 
+    /// One thread at a time.
+    void cleanUp(Runnable cleanUp) {
+        cleaning = true;
+        try {
+            cleanUp.run();
+        } finally {
+            cleaning = false;
+        }
+    }
+
     /// Looks at the disk, when it is time to. One thread at a time.
     void look(long nowMillis, Map<WorkerKey, LiveWorker> live) {
-        if (live.isEmpty() || nowMillis - lookedAt < LOOK_MILLIS || measuring.get()) {
+        if (nowMillis - lookedAt < LOOK_MILLIS || measuring.get()) {
             return;
         }
         lookedAt = nowMillis;
@@ -65,10 +83,11 @@ final class DiskWatch {
                 limits.computeIfAbsent(key, _ -> DiskNote.of(worker.directory()).limitMib() << 20));
         DiskSpace disk = DiskSpace.of(workers);
         long free = disk.freeBytes();
-        blame = blame.after(disk, System.currentTimeMillis());
+        blame = blame.after(disk, System.currentTimeMillis(), folderSizes);
+        freeThen = Math.max(freeThen, free);
         fullSince = disk.nearlyFull() ? Math.min(fullSince, nowMillis) : Long.MAX_VALUE;
-        boolean full = fullSince <= nowMillis - CLEAN_UP_MILLIS;
-        if (isDue(nowMillis, full, free)) {
+        boolean full = fullSince <= nowMillis - (cleaning ? MAX_CLEAN_UP_MILLIS : CLEAN_UP_MILLIS);
+        if (!live.isEmpty() && isDue(nowMillis, full, disk)) {
             measuredAt = nowMillis;
             freeThen = free;
             measuring.set(true);
@@ -80,11 +99,14 @@ final class DiskWatch {
         }
     }
 
-    private boolean isDue(long nowMillis, boolean full, long free) {
+    private boolean isDue(long nowMillis, boolean full, DiskSpace disk) {
         long pause = full ? MEASURE_FULL_MILLIS : MEASURE_MILLIS;
         boolean limited = limits.values().stream().anyMatch(limit -> limit > 0);
-        return nowMillis - measuredAt >= pause && (full || limited)
-                || limited && freeThen - free >= leastLeft();
+        boolean unmeasured = !sizes.keySet().containsAll(limits.keySet());
+        long filled = freeThen - disk.freeBytes();
+        return nowMillis - measuredAt >= pause && (limited || unmeasured || disk.shortOfAFifth() > 0)
+                || limited && filled >= leastLeft()
+                || !disk.nearlyFull() && filled > DiskBlame.stepBytes(disk);
     }
 
     private long leastLeft() {
@@ -102,14 +124,20 @@ final class DiskWatch {
             DiskBlame rule) {
         try {
             Map<WorkerKey, Long> found = new HashMap<>();
-            Map<String, Long> folders = sizes(live.values());
+            Map<WorkerKey, List<Path>> results = new HashMap<>();
+            live.forEach((key, worker) -> results.put(key, resultFolders(worker)));
+            Map<Path, Long> folders =
+                    sizes(
+                            Stream.concat(
+                                    live.values().stream().map(one -> one.directory().path()),
+                                    results.values().stream().flatMap(List::stream)));
+            folderSizes = folders;
             live.forEach((key, worker) -> {
                 Path folder = worker.directory().path();
-                long bytes = folders.getOrDefault(folder.toString(), 0L);
+                long bytes = folders.getOrDefault(folder, 0L);
                 long limit = may.getOrDefault(key, 0L);
                 // `du` also counts hard links into a package cache, which took no room.
-                boolean tooLarge = bytes >= toBlame || limit > 0 && bytes > limit;
-                found.put(key, tooLarge ? DiskUse.bytes(folder) : bytes);
+                found.put(key, limit > 0 && bytes > limit ? DiskUse.bytes(folder) : bytes);
             });
             sizes = Map.copyOf(found);
             found.forEach((key, bytes) -> {
@@ -122,26 +150,48 @@ final class DiskWatch {
                 }
             });
             DiskSpace disk = DiskSpace.of(workers);
-            Map<LiveWorker, Long> written = new IdentityHashMap<>();
+            Map<LiveWorker, Long> grown = new IdentityHashMap<>();
             live.forEach((key, worker) -> {
-                // One that asked for its space is judged by that alone.
-                if (found.getOrDefault(key, 0L) >= toBlame && may.getOrDefault(key, 0L) == 0) {
-                    written.put(worker, rule.writtenBytes(worker.directory().path(), disk));
+                Map<Path, Long> own = new HashMap<>();
+                // The directory of one that asked for its space is judged by that alone.
+                if (may.getOrDefault(key, 0L) == 0) {
+                    own.put(worker.directory().path(), 0L);
+                }
+                results.getOrDefault(key, List.of()).forEach(folder -> own.put(folder, 0L));
+                own.replaceAll((folder, _) -> folders.getOrDefault(folder, 0L));
+                if (own.values().stream().mapToLong(Long::longValue).sum() >= toBlame) {
+                    grown.put(worker, rule.grownBytes(own, disk));
                 }
             });
-            written.entrySet().stream()
-                    .max(Map.Entry.comparingByValue())
-                    .filter(one -> one.getValue() > 0 && disk.nearlyFull())
-                    .ifPresent(one ->
-                            end(
-                                    one.getKey(),
-                                    "this node's disk was full, and it had written %d MiB while the disk filled, more than any other; save elsewhere, or less"
-                                            .formatted(one.getValue() >> 20)));
+            endFiller(grown);
         } catch (IOException unknown) {
             LOG.warn("workers' folders could not be measured: {}", unknown.toString());
         } finally {
             measuring.set(false);
         }
+    }
+
+    private void endFiller(Map<LiveWorker, Long> grown) {
+        grown.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .filter(one -> one.getValue() > 0 && DiskSpace.of(workers).nearlyFull())
+                .ifPresent(one ->
+                        end(
+                                one.getKey(),
+                                "this node's disk was full, and it had written %d MiB while the disk filled, more than any other; save elsewhere, or less"
+                                        .formatted(one.getValue() >> 20)));
+    }
+
+    /// {@return its folders for outputs and checkpoints, if they are on the agent's disk} One
+    /// outside the agent's directory may hang, and is not asked.
+    private List<Path> resultFolders(LiveWorker worker) {
+        Path data = workers.toAbsolutePath().resolveSibling("");
+        Optional<Long> device = Inode.of(workers).map(Inode::device);
+        return new ResultSync(worker.directory())
+                .folders().stream()
+                        .filter(one -> one.normalize().startsWith(data))
+                        .filter(one -> Inode.of(one).map(Inode::device).equals(device))
+                        .toList();
     }
 
     private void end(@org.jspecify.annotations.Nullable LiveWorker worker, String why) {
@@ -158,21 +208,21 @@ final class DiskWatch {
     }
 
     /// `du` counts what files take, not how long they say they are.
-    private static Map<String, Long> sizes(Iterable<LiveWorker> workers) throws IOException {
+    private static Map<Path, Long> sizes(Stream<Path> folders) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("nice", "-n", "19", "du", "-s", "-k", "-x", "--"));
-        workers.forEach(worker -> command.add(worker.directory().path().toString()));
+        folders.distinct().forEach(folder -> command.add(folder.toString()));
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
         Process du = ProcessTimeout.start(builder, DU_TIMEOUT);
-        Map<String, Long> sizes = new HashMap<>();
+        Map<Path, Long> sizes = new HashMap<>();
         String text = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         text.lines()
                 .map(line -> line.split("\t", 2))
                 .filter(pair -> pair.length == 2)
-                .forEach(pair -> sizes.put(pair[1], Long.parseLong(pair[0]) << 10));
+                .forEach(pair -> sizes.put(Path.of(pair[1]), Long.parseLong(pair[0]) << 10));
         return sizes;
     }
 }

@@ -298,6 +298,11 @@ public final class ProcessWorkers implements AutoCloseable {
         return launch.node().setups();
     }
 
+    /// Runs a clean-up, which may make room before a worker is ended for a full disk.
+    public void cleanUp(Runnable cleanUp) {
+        disk.cleanUp(cleanUp);
+    }
+
     public NodeInputs inputs() {
         return launch.node().inputs();
     }

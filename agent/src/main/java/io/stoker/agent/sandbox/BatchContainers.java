@@ -235,6 +235,10 @@ public final class BatchContainers {
         return RootlessContainer.isPlanned(worker.path()) ? container.enter(argv) : argv;
     }
 
+    public ImageCache cache() {
+        return cache;
+    }
+
     /// Deletes the containers of a worker that has ended, in the background.
     public void release(WorkerKey key, WorkerDirectory worker) {
         images.keySet().removeIf(wanted -> wanted.worker().equals(key));

@@ -263,16 +263,22 @@ public final class SetupCache {
     /// @param runs whether the worker with this directory name starts or runs, at the time of the
     ///   call
     public void prune(OutputSpace space, long now, Predicate<String> runs) throws IOException {
+        DiskSpace disk = DiskSpace.of(top);
+        round(space, now, runs).enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
+    }
+
+    /// {@return the entries that are neither too old nor damaged, after deleting the others}
+    public Cleanup round(OutputSpace space, long now, Predicate<String> runs) throws IOException {
+        var cleanup = new Cleanup(directories.workers().resolveSibling(""), Subject.SETUP);
         if (!Files.isDirectory(top)) {
-            return;
+            return cleanup;
         }
         List<Path> used = inUse(runs);
         used.forEach(one -> one.toFile().setLastModified(now));
-        var cleanup = new Cleanup(directories.workers().resolveSibling(""), Subject.SETUP);
         for (Path entry : list(top)) {
             var target = Cleanup.Target.ofCache(entry, (from, to) -> moveIfUnused(from, to, runs));
             long usedAt = entry.toFile().lastModified();
-            if (Cleanup.expired(usedAt, space.keepMillis(), now)
+            if (Cleanup.expired(usedAt, space.unusedMillis(), now)
                     || isDamaged(entry)
                     || entry.getFileName().toString().startsWith(Cleanup.REMOVED)) {
                 target.deleter().delete("unused");
@@ -284,8 +290,7 @@ public final class SetupCache {
                         usedAt);
             }
         }
-        DiskSpace disk = DiskSpace.of(top);
-        cleanup.enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
+        return cleanup;
     }
 
     /// Without `jobUser` one account owns all entries, so each has a link that names its user.

@@ -1,5 +1,12 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.agent.os.Trees;
+import java.io.UncheckedIOException;
+import java.nio.file.LinkOption;
+import java.util.function.Predicate;
+import java.util.LinkedHashMap;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.os.DiskSpace;
@@ -29,15 +36,20 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-/// Deletes the folders in which jobs left outputs and checkpoints: of each job some time after its
-/// end, and some earlier when all of them take more of the disk than they may. What a job asked to
-/// keep for a time of its own is never deleted before that.
+/// Deletes the folders in which jobs left outputs and checkpoints: when their time is over, if they
+/// have one, and early when they exceed their limit or, without a limit, when the disk lacks room.
+/// What a job asked to keep for a time of its own is never deleted before that.
+///
+/// A job's outputs are the entries `ID` and `ID.*`, which go together.
 ///
 /// Only the controller knows whether a job has ended and whether another one that has not still
 /// reads its outputs, so nothing is deleted that it has not named.
 ///
 /// @param space how much may be kept, and for how long
-public record EndedFolders(Directories directories, OutputSpace space) {
+/// @param caches what goes first when the agent's disk lacks room
+public record EndedFolders(Directories directories, OutputSpace space, Caches caches) {
+    private static final Pattern OF_JOB =
+            Pattern.compile("(?:\\.keep-|\\.user-)?(\\d{1,18})(?:\\..+)?");
 
     /// Begins the name of a note that says how long a job's folders are kept.
     private static final String KEEP = ".keep-";
@@ -45,6 +57,16 @@ public record EndedFolders(Directories directories, OutputSpace space) {
     /// Begins the name of a note that names a job's user. Its time of change is the job's end, or
     /// when the job was last known to be needed.
     private static final String USER = ".user-";
+
+    /// Measures the node's caches.
+    @FunctionalInterface
+    public interface Caches {
+        List<Cleanup> rounds(long now) throws IOException;
+    }
+
+    public EndedFolders(Directories directories, OutputSpace space) {
+        this(directories, space, _ -> List.of());
+    }
 
     /// Remembers what pruning needs of a job, for when the controller has forgotten it.
     public static void note(Directories directories, long jobId, JobSpec job) throws IOException {
@@ -98,14 +120,19 @@ public record EndedFolders(Directories directories, OutputSpace space) {
 
     /// {@return the jobs that have folders here, or only a note}
     public Set<Long> jobs() throws IOException {
-        Set<Long> jobs = new TreeSet<>();
-        for (Path parent : parents()) {
-            try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
-                for (Path folder : folders) {
-                    String name =
-                            folder.getFileName().toString().replace(KEEP, "").replace(USER, "");
-                    if (name.matches("\\d{1,18}")) {
-                        jobs.add(Long.parseLong(name));
+        return new TreeSet<>(byJob(parents()).keySet());
+    }
+
+    /// {@return the entries of these folders, without the notes}
+    private static Map<Long, List<Path>> byJob(List<Path> parents) throws IOException {
+        Map<Long, List<Path>> jobs = new HashMap<>();
+        for (Path parent : parents) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(parent)) {
+                for (Path entry : entries) {
+                    Matcher name = OF_JOB.matcher(entry.getFileName().toString());
+                    if (name.matches()) {
+                        jobs.computeIfAbsent(Long.valueOf(name.group(1)), _ -> new ArrayList<>())
+                                .addAll(name.start(1) == 0 ? List.of(entry) : List.of());
                     }
                 }
             }
@@ -131,14 +158,16 @@ public record EndedFolders(Directories directories, OutputSpace space) {
             LongPredicate busy,
             Function<Path, DiskSpace> disks)
             throws IOException {
-        Set<Long> needed = jobs();
-        List<EndedJob> kept = new ArrayList<>();
+        Map<Long, List<Path>> entries = byJob(parents());
+        Set<Long> needed = new TreeSet<>(entries.keySet());
+        Map<EndedJob, List<Path>> kept = new LinkedHashMap<>();
         for (EndedJob job : ended) {
             if (!busy.test(job.getJobId())) {
                 needed.remove(job.getJobId());
-                EndedJob dated = job.toBuilder().setEndedAtMillis(endedAt(job, now)).build();
-                if (!expire(dated, now)) {
-                    kept.add(dated);
+                List<Path> own = entries.getOrDefault(job.getJobId(), List.of());
+                EndedJob dated = job.toBuilder().setEndedAtMillis(endedAt(job, own, now)).build();
+                if (!expire(dated, own, now)) {
+                    kept.put(dated, own);
                 }
             }
         }
@@ -149,36 +178,47 @@ public record EndedFolders(Directories directories, OutputSpace space) {
             byDisk.computeIfAbsent(Files.getFileStore(parent), _ -> new ArrayList<>()).add(parent);
         }
         int early = 0;
-        for (List<Path> parents : byDisk.values()) {
-            var cleanup = new Cleanup(directories.workers().resolveSibling(""), Subject.RESULTS);
-            kept.forEach(job -> add(job, folders(parents, job), busy, cleanup));
+        for (Map.Entry<FileStore, List<Path>> store : byDisk.entrySet()) {
+            List<Path> parents = store.getValue();
             DiskSpace disk = disks.apply(parents.getFirst());
-            early += cleanup.enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
+            boolean isAgents = store.getKey().equals(Files.getFileStore(directories.workers()));
+            if (space.mostBytes() > 0) {
+                early +=
+                        round(kept, parents, isAgents, busy)
+                                .enforce("nodeOutputLimit", space.mostBytes(), disk);
+            } else if (disk.shortOfAFifth() > 0) {
+                early +=
+                        round(kept, parents, isAgents, busy)
+                                .makeRoom(disk, isAgents ? caches.rounds(now) : List.of());
+            }
         }
         return early;
     }
 
-    private long endedAt(EndedJob job, long now) {
-        List<Path> folders = folders(parents(), job);
+    private long endedAt(EndedJob job, List<Path> entries, long now) {
         File note = note(USER, job.getJobId()).toFile();
         long endedAt = job.getEndedAtMillis();
         if (endedAt > 0) {
             note.setLastModified(endedAt);
         } else {
             // A folder's own time may be that of the job's start.
-            endedAt = note.exists() ? note.lastModified() : Cleanup.changedAt(folders, now);
+            endedAt = note.exists() ? note.lastModified() : Cleanup.changedAt(entries, now);
         }
-        for (Path folder : folders) {
+        for (Path parent : parents()) {
+            Path folder = parent.resolve(Long.toString(job.getJobId()));
             endedAt = Math.max(endedAt, folder.toFile().lastModified());
         }
         return endedAt;
     }
 
     /// {@return whether the job's time is over}
-    private boolean expire(EndedJob job, long now) throws IOException {
+    private boolean expire(EndedJob job, List<Path> entries, long now) throws IOException {
         long asked = askedMillis(job);
-        long keepMillis = asked > 0 ? asked : space.keepMillis();
-        if (!Cleanup.expired(job.getEndedAtMillis(), keepMillis, now)) {
+        long keepMillis = asked > 0 ? asked : space.unusedMillis();
+        // Most jobs leave only empty folders, which would pile up.
+        boolean onlyIfEmpty = asked == 0 && space.keepMillis() == OutputSpace.FOR_EVER;
+        if (!Cleanup.expired(job.getEndedAtMillis(), keepMillis, now)
+                || onlyIfEmpty && !entries.stream().allMatch(one -> isEmpty(one, 1))) {
             return false;
         }
         String setting =
@@ -187,42 +227,102 @@ public record EndedFolders(Directories directories, OutputSpace space) {
                         : asked == directories.maxKeepMillis()
                                 ? "nodeOutputKeepMax"
                                 : "keepOutputs";
-        if (delete(folders(parents(), job), Deletions.after(keepMillis, setting))) {
+        if (onlyIfEmpty
+                ? entries.stream().allMatch(Trees::deleteIfPossible)
+                : delete(entries, Deletions.after(keepMillis, setting))) {
             Files.deleteIfExists(note(KEEP, job.getJobId()));
             Files.deleteIfExists(note(USER, job.getJobId()));
         }
         return true;
     }
 
-    private void add(EndedJob job, List<Path> folders, LongPredicate busy, Cleanup cleanup) {
-        Kind kind = askedMillis(job) > 0 ? Kind.PINNED : Kind.RESULT;
-        for (Path folder : folders) {
-            // An empty folder is all that most jobs have of one of the two.
-            if (!Retention.entries(folder).isEmpty()) {
-                cleanup.add(
-                        new Cleanup.Target(
-                                List.of(folder),
-                                why -> !busy.test(job.getJobId()) && delete(List.of(folder), why)),
-                        read(USER, job.getJobId()).orElseGet(() -> Cleanup.owner(folder)),
-                        kind,
-                        job.getEndedAtMillis());
-            }
+    /// @param depth how many levels of empty folders it may have, as an array has for its tasks
+    private static boolean isEmpty(Path entry, int depth) {
+        if (!Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (Stream<Path> inside = Files.list(entry)) {
+            return inside.allMatch(one -> depth > 0 && isEmpty(one, depth - 1));
+        } catch (IOException | UncheckedIOException unreadable) {
+            return false;
         }
     }
 
-    private static List<Path> folders(List<Path> parents, EndedJob job) {
-        return parents.stream()
-                .map(parent -> parent.resolve(Long.toString(job.getJobId())))
-                .filter(Files::isDirectory)
-                .toList();
+    /// @param withWork whether the workers' directories are on the same disk
+    private Cleanup round(
+            Map<EndedJob, List<Path>> kept,
+            List<Path> parents,
+            boolean withWork,
+            LongPredicate busy) {
+        var cleanup = new Cleanup(directories.workers().resolveSibling(""), Subject.RESULTS);
+        Map<Path, List<Path>> work = withWork ? workFolders(busy) : Map.of();
+        kept.forEach((job, entries) -> {
+            for (Path parent : parents) {
+                List<Path> own = entries.stream().filter(one -> one.startsWith(parent)).toList();
+                Path folder = parent.resolve(Long.toString(job.getJobId()));
+                // An empty folder is all that most jobs have of one of the two.
+                if (!own.stream().allMatch(one -> isEmpty(one, 1))) {
+                    cleanup.add(
+                            target(job, own, work.getOrDefault(folder, List.of()), busy),
+                            read(USER, job.getJobId()).orElseGet(() -> Cleanup.owner(folder)),
+                            askedMillis(job) > 0 ? Kind.PINNED : Kind.RESULT,
+                            job.getEndedAtMillis());
+                }
+            }
+        });
+        return cleanup;
     }
 
-    private boolean delete(List<Path> folders, String why) {
+    private Cleanup.Target target(
+            EndedJob job, List<Path> entries, List<Path> work, LongPredicate busy) {
+        List<Path> all = Stream.concat(entries.stream(), work.stream()).toList();
+        return new Cleanup.Target(
+                all,
+                work.stream().flatMap(one -> Retention.environments(one).stream()).toList(),
+                why -> !busy.test(job.getJobId()) && delete(all, why));
+    }
+
+    /// {@return the working directories of ended workers, by their job's or array's outputs} What a
+    /// worker wrote there has a hard link in the outputs, and is freed only with both.
+    private Map<Path, List<Path>> workFolders(LongPredicate busy) {
+        Predicate<String> inUse =
+                name -> {
+                    Matcher job = OF_JOB.matcher(name);
+                    return !job.matches() || busy.test(Long.parseLong(job.group(1)));
+                };
+        Path outputs = directories.outputs().toAbsolutePath();
+        List<Path> chosen = Retention.chosenFolders(directories.workers(), inUse);
+        Map<Path, List<Path>> work = new HashMap<>();
+        for (Path path : Retention.entries(directories.workers())) {
+            if (inUse.test(path.getFileName().toString())
+                    || Files.isSymbolicLink(path)
+                    || chosen.stream().anyMatch(one -> one.startsWith(path))) {
+                continue;
+            }
+            var worker = new WorkerDirectory(path);
+            new ResultSync(worker)
+                    .folders().stream()
+                            .filter(one -> one.startsWith(outputs))
+                            .map(one -> outputs.relativize(one).getName(0))
+                            .map(directories.outputs()::resolve)
+                            .forEach(
+                                    one ->
+                                            work.computeIfAbsent(one, _ -> new ArrayList<>())
+                                                    .add(worker.work()));
+        }
+        return work;
+    }
+
+    private boolean delete(List<Path> entries, String why) {
         boolean gone = true;
-        for (Path folder : folders) {
+        for (Path entry : entries) {
             String what =
-                    folder.startsWith(directories.outputs()) ? "outputs" : "checkpoint folder";
-            gone &= directories.deletions().delete(folder, "the job's " + what, why);
+                    entry.startsWith(directories.checkpoints()) ? "checkpoint folder" : "outputs";
+            // The time of a worker's directory is that of its end.
+            File parent = entry.resolveSibling("").toFile();
+            long changedAt = parent.lastModified();
+            gone &= directories.deletions().delete(entry, "the job's " + what, why);
+            parent.setLastModified(changedAt);
         }
         return gone;
     }

@@ -1,5 +1,6 @@
 package io.stoker.agent.workdir;
 
+import java.nio.file.InvalidPathException;
 import io.stoker.agent.os.BlockingCall;
 import io.stoker.agent.os.FileSync;
 import io.stoker.model.Cause;
@@ -64,6 +65,15 @@ public record ResultSync(WorkerDirectory directory) {
                                 notes.stream().map(path -> NOTE + path.toAbsolutePath()))
                         .flatMap(names -> names)
                         .collect(Collectors.joining("\0")));
+    }
+
+    /// {@return the worker's folders for outputs and checkpoints, unless its job has chosen them}
+    public List<Path> folders() {
+        try {
+            return noted(RESULT);
+        } catch (IOException | InvalidPathException spoilt) {
+            return List.of();
+        }
     }
 
     /// {@return success, or a failure that names the file}

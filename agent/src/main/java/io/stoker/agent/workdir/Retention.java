@@ -32,8 +32,13 @@ public record Retention(Path workers, LogSpace space) {
     /// @param inUse names of directories to leave alone, at the time of the call
     /// @return how many results were deleted early
     public int prune(long now, Predicate<String> inUse, DiskSpace disk) throws IOException {
+        return round(now, inUse).enforce("nodeLogs", space.allBytes(disk.totalBytes()), disk);
+    }
+
+    /// {@return the files of ended workers whose time is not over, after deleting the others}
+    public Cleanup round(long now, Predicate<String> inUse) throws IOException {
         var cleanup = new Cleanup(workers.resolveSibling(""), Subject.ENVIRONMENTS);
-        List<Path> chosen = chosenFolders(inUse);
+        List<Path> chosen = chosenFolders(workers, inUse);
         try (var entries = Files.newDirectoryStream(workers)) {
             for (Path entry : entries) {
                 if (Files.isSymbolicLink(entry)) {
@@ -47,11 +52,11 @@ public record Retention(Path workers, LogSpace space) {
                 }
             }
         }
-        return cleanup.enforce("nodeLogs", space.allBytes(disk.totalBytes()), disk);
+        return cleanup;
     }
 
     /// {@return where running workers work and save} That may be in an ended worker's directory.
-    private List<Path> chosenFolders(Predicate<String> inUse) {
+    static List<Path> chosenFolders(Path workers, Predicate<String> inUse) {
         return entries(workers).stream()
                 .filter(one -> inUse.test(one.getFileName().toString()))
                 .flatMap(one -> new WorkerDirectory(one).spec().stream())
@@ -90,10 +95,7 @@ public record Retention(Path workers, LogSpace space) {
             }
         }
         List<Path> inWork = entries(worker.work());
-        List<Path> environments =
-                inWork.stream()
-                        .filter(one -> !Files.isSymbolicLink(one) && isEnvironment(one))
-                        .toList();
+        List<Path> environments = environments(worker.work());
         for (Path one : environments) {
             Target target = part(worker, endedAt, one, List.of(), "this Python environment");
             cleanup.add(target, user, Kind.CACHE, endedAt);
@@ -123,6 +125,12 @@ public record Retention(Path workers, LogSpace space) {
                     worker.path().toFile().setLastModified(endedAt);
                     return gone;
                 });
+    }
+
+    static List<Path> environments(Path work) {
+        return entries(work).stream()
+                .filter(one -> !Files.isSymbolicLink(one) && isEnvironment(one))
+                .toList();
     }
 
     static List<Path> entries(Path folder) {

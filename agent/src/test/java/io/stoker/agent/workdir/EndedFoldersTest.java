@@ -1,5 +1,9 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.model.edge.Eviction.Kind;
+import io.stoker.model.edge.EarlyDeletions.Subject;
+import io.stoker.agent.cleanup.Cleanup;
+import io.stoker.agent.os.Trees;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.os.DiskSpace;
@@ -20,6 +24,8 @@ class EndedFoldersTest {
     private static final long NOW = 100 * DAY;
 
     private static final DiskSpace DISK = new DiskSpace(1L << 39, 1L << 40, 0, 0);
+
+    private static final OutputSpace MONTH = new OutputSpace("", 30 * DAY, 0);
 
     @TempDir Path directory;
     private Directories directories;
@@ -54,11 +60,98 @@ class EndedFoldersTest {
                         ended(5, 0, 0));
         ended(6, 99, 0);
 
-        EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        EndedFolders folders = new EndedFolders(directories, MONTH);
         folders.prune(ended, NOW, _ -> false, _ -> DISK);
 
         assertThat(folders.jobs()).as("6 was not named").containsExactly(1L, 3L, 6L);
         assertThat(directories.checkpoints().resolve("2")).doesNotExist();
+    }
+
+    /// Of 100 MB.
+    private static DiskSpace free(long bytes) {
+        return new DiskSpace(bytes, 100_000_000, 0, 0);
+    }
+
+    private EndedJob result(long job, String user, long daysAgo) throws IOException {
+        EndedJob ended = ended(job, daysAgo, 0);
+        Trees.delete(directories.checkpoints(job, ""));
+        Files.writeString(directories.checkpoints().resolve(".user-" + job), user);
+        return ended;
+    }
+
+    @Test
+    void byDefaultOnlyEmptyFoldersHaveAnAgeLimit() throws IOException {
+        List<EndedJob> ended = List.of(result(1, "ada", 50), result(2, "ada", 50));
+        Files.delete(directories.outputs(2).resolve("file"));
+        Files.createDirectory(directories.outputs(2).resolve("0"));
+        Files.setLastModifiedTime(directories.outputs(2), FileTime.fromMillis(0));
+        var folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+
+        // The result takes half of this disk.
+        folders.prune(ended, NOW, _ -> false, _ -> new DiskSpace(200_000, 1_000_000, 0, 0));
+
+        assertThat(folders.jobs()).containsExactly(1L);
+        assertThat(directories.outputs(1).resolve("file")).exists();
+        assertThat(directories.deletions().explain(directories.outputs(2))).isEmpty();
+    }
+
+    @Test
+    void freesAFifthOfTheDiskWithCachesAndThenTheLargestUsersOldest() throws IOException {
+        List<EndedJob> ended =
+                List.of(result(1, "bob", 9), result(2, "ada", 7), result(3, "ada", 8));
+        Path cache = Files.write(directory.resolve("cache"), new byte[500_000]);
+        EndedFolders.Caches caches =
+                _ -> {
+                    var round = new Cleanup(directory, Subject.SETUP);
+                    var target = new Cleanup.Target(List.of(cache), _ -> cache.toFile().delete());
+                    round.add(target, "bob", Kind.CACHE, NOW);
+                    return List.of(round);
+                };
+        var folders = new EndedFolders(directories, OutputSpace.DEFAULT, caches);
+
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> free(19_600_000))).isZero();
+        assertThat(cache).doesNotExist();
+        Files.write(cache, new byte[500_000]);
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> free(19_200_000))).isOne();
+
+        assertThat(cache).doesNotExist();
+        assertThat(directories.deletions().explain(directories.outputs(3)).orElseThrow())
+                .contains("less than a fifth of the disk was free");
+    }
+
+    @Test
+    void resultsThatCannotMakeRoomStayUntilTheDiskIsNearlyFull() throws IOException {
+        List<EndedJob> ended = List.of(result(1, "ada", 9), ended(2, 9, 30 * DAY));
+        var folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        var limited = new EndedFolders(directories, new OutputSpace("", 30 * DAY, 9_000_000));
+
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> free(10_000_000))).isZero();
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> free(3_000_000))).isZero();
+        assertThat(limited.prune(ended, NOW, _ -> false, _ -> free(0))).isZero();
+        assertThat(folders.prune(ended, NOW, _ -> false, _ -> free(1_000_000))).isOne();
+
+        assertThat(directories.outputs(2)).exists();
+    }
+
+    @Test
+    void anArraysResultGoesWithAllItsEntriesAndItsTasksWork() throws IOException {
+        List<EndedJob> ended = List.of(result(12, "ada", 9), result(120, "ada", 8));
+        Files.createFile(directories.outputs().resolve("12.meta"));
+        Path earlier = Files.createDirectory(directories.outputs().resolve("12.run2"));
+        var task = new WorkerDirectory(directories.workers().resolve("13.4.0"));
+        Files.createLink(
+                Files.createDirectories(task.work()).resolve("model"),
+                directories.outputs(12).resolve("file"));
+        Files.createFile(task.log());
+        new ResultSync(task).note(List.of(), List.of(directories.outputs(12).resolve("0")), List.of());
+
+        new EndedFolders(directories, OutputSpace.DEFAULT)
+                .prune(ended, NOW, _ -> false, _ -> free(19_600_000));
+
+        assertThat(directories.outputs().toFile().list()).containsExactly("120");
+        assertThat(task.work()).doesNotExist();
+        assertThat(task.log()).exists();
+        assertThat(directories.deletions().explain(earlier)).isPresent();
     }
 
     @Test
@@ -94,7 +187,7 @@ class EndedFoldersTest {
     void aLongJobThatTheControllerHasForgottenEndedWhenItWasLastNeeded() throws IOException {
         List<EndedJob> forgotten = List.of(ended(1, 0, 0));
         EndedFolders.note(directories, 1, JobSpec.named("long"));
-        var folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        var folders = new EndedFolders(directories, MONTH);
         folders.prune(List.of(), NOW, _ -> false, _ -> DISK);
 
         folders.prune(forgotten, NOW + 29 * DAY, _ -> false, _ -> DISK);
@@ -107,7 +200,7 @@ class EndedFoldersTest {
     @Test
     void remembersWhatAJobAskedForWhenTheControllerHasForgottenIt() throws IOException {
         Files.writeString(directories.checkpoints().resolve(".keep-1"), "" + 90 * DAY);
-        EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        EndedFolders folders = new EndedFolders(directories, MONTH);
 
         folders.prune(List.of(ended(1, 0, 0)), NOW, _ -> false, _ -> DISK);
         assertThat(folders.jobs()).containsExactly(1L);
@@ -120,7 +213,7 @@ class EndedFoldersTest {
     @Test
     void forgetsWhatAJobAskedForWhenNothingOfItIsLeft() throws IOException {
         Files.writeString(directories.checkpoints().resolve(".keep-1"), "" + DAY);
-        EndedFolders folders = new EndedFolders(directories, OutputSpace.DEFAULT);
+        EndedFolders folders = new EndedFolders(directories, MONTH);
         assertThat(folders.jobs()).containsExactly(1L);
 
         EndedJob job = EndedJob.newBuilder().setJobId(1).setEndedAtMillis(NOW - 2 * DAY).build();

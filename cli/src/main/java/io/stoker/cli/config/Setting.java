@@ -181,9 +181,9 @@ public enum Setting {
             "where jobs leave outputs for those after them; a directory that all nodes share, default this node's data directory"),
     NODE_OUTPUT_KEEP(
             "nodeOutputKeep",
-            "30d",
+            "",
             Kind.SPAN,
-            "how long this node keeps outputs and checkpoints of jobs that ended, unless they say otherwise; never those in nodeOutputs"),
+            "how long this node keeps outputs and checkpoints of jobs that ended, unless they say otherwise; by default until the disk lacks room. Nothing in nodeOutputs is deleted"),
     NODE_OUTPUT_KEEP_MAX(
             "nodeOutputKeepMax",
             "0s",
@@ -193,7 +193,7 @@ public enum Setting {
             "nodeOutputLimit",
             "",
             Kind.SIZE,
-            "maximum disk space for outputs of ended jobs on this node, such as 500GiB; the user with most loses the oldest first. Default a fifth of the disk"),
+            "maximum disk space for outputs of ended jobs on this node, such as 500GiB; the user with most loses the oldest first. By default they go when less than a fifth of the disk is free"),
     NODE_LOG_LIMIT(
             "nodeLogLimit",
             "256MiB",

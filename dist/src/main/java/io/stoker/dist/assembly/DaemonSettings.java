@@ -29,7 +29,9 @@ public final class DaemonSettings {
     static OutputSpace nodeOutputs(Settings settings) {
         return new OutputSpace(
                 settings.text(Setting.NODE_OUTPUTS),
-                settings.millis(Setting.NODE_OUTPUT_KEEP),
+                settings.text(Setting.NODE_OUTPUT_KEEP).isEmpty()
+                        ? OutputSpace.FOR_EVER
+                        : settings.millis(Setting.NODE_OUTPUT_KEEP),
                 Quantities.memoryMib(settings.text(Setting.NODE_OUTPUT_LIMIT)).orElse(0) << 20,
                 settings.millis(Setting.NODE_OUTPUT_KEEP_MAX));
     }

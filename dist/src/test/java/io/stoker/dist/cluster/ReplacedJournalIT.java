@@ -58,6 +58,7 @@ class ReplacedJournalIT {
                         .atMost(Duration.ofMinutes(4))
                         .until(() -> shell().run("logs", "2"), ran -> ran.out().contains("stray"));
             }
+            Files.writeString(folder.resolve("n1/agent/outputs/1.more"), "ended-entry");
             try (var _ = controller("second")) {
                 leave("new", 1);
                 leave("newer", 2);
@@ -66,7 +67,7 @@ class ReplacedJournalIT {
         long stray = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
         assertThat(ProcessHandle.of(stray)).isEmpty();
         assertThat(setAside("n1/agent"))
-                .contains("ended-log", "ended-output", "ended-saved", "stray");
+                .contains("ended-log", "ended-output", "ended-saved", "ended-entry", "stray");
     }
 
     @Test
