@@ -10,7 +10,7 @@ const WORDS = { cancel: 'cancelled', hold: 'held', release: 'released', requeue:
 
 /**
  * @param {any} shown a job, or an array
- * @returns {Promise<any>} the job, or one of its tasks, that has a checkpoint and would start over
+ * @returns {Promise<any>} the job, or one of its tasks, that has a checkpoint from which it may start or not
  */
 async function leavingCheckpoint(shown) {
   const { metadata, status } = shown;
@@ -27,13 +27,13 @@ async function chooseStart({ metadata, status: { checkpoint: { step, path, node 
   const which = `${step === null ? '' : ` of step ${step}`}${path ? ` in ${path}` : ''}${node ? ` on ${node}` : ''}`;
   const answer = await confirm({
     title: `Resume job ${metadata.id} from its checkpoint?`,
-    text: `It has a checkpoint${which}. Starting over leaves that checkpoint behind.`,
+    text: `It has a checkpoint${which}. Starting over leaves that checkpoint behind, and in an array those of all requeued tasks.`,
     yes: 'Resume',
     other: 'Start over',
     danger: false,
   });
   if (!answer) return undefined;
-  return answer === 'other' ? {} : { resume: true };
+  return answer === 'other' ? { restart: true } : { resume: true };
 }
 
 // Runs one verb on some jobs; asks first before work is lost.

@@ -5,7 +5,7 @@ import io.stoker.api.schema.RequestBody;
 import org.jspecify.annotations.Nullable;
 
 @Doc(
-        "How to requeue a job. By default it resumes if it runs or has reached its time limit, and else starts over.")
+        "How to requeue a job. By default it resumes if it runs, has failed or has reached its time limit, and else starts over.")
 @RequestBody
 public record RequeueRequest(
         @Doc("at most 1,000 characters") @Nullable String reason,

@@ -123,9 +123,11 @@ final class JobUpdateCodec {
                         .setHeld(c.held())
                         .setFailedOnly(c.failedOnly())
                         .setBy(c.by());
-        return c.choice() == ResumeChoice.DEFAULT
-                ? record
-                : record.setResumes(c.choice() == ResumeChoice.RESUME);
+        return switch (c.choice()) {
+            case DEFAULT -> record;
+            case RESUME, RESTART -> record.setResumes(c.choice() == ResumeChoice.RESUME);
+            case RESUME_FAILED -> record.setResumesFailed(true);
+        };
     }
 
     static CommandRecord.RequeueJob.Builder encode(Command.RequeueJob c) {
@@ -161,7 +163,7 @@ final class JobUpdateCodec {
                 body.getHeld(),
                 body.getBy(),
                 body.getFailedOnly(),
-                choice(body.hasResumes(), body.getResumes()));
+                body.getResumesFailed() ? ResumeChoice.RESUME_FAILED : choice(body.hasResumes(), body.getResumes()));
     }
 
     static CommandRecord.AmendJob.Builder encode(Command.AmendJob c) {

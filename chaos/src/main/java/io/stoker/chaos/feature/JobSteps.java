@@ -69,7 +69,8 @@ final class JobSteps {
 
     /// The step's time decides, so that stored scripts need no further word.
     private static ResumeChoice choice(Step step) {
-        return ResumeChoice.values()[(int) (step.seconds() % ResumeChoice.values().length)];
+        return List.of(ResumeChoice.DEFAULT, ResumeChoice.RESUME, ResumeChoice.RESTART)
+                .get((int) (step.seconds() % 3));
     }
 
     void run(Step step) {

@@ -73,21 +73,21 @@ class RequeueIT {
     }
 
     @Test
-    void aFailedJobStartsOverUnlessToldToResume() throws IOException {
+    void aFailedJobResumesUnlessToldToRestart() throws IOException {
         String job = submit("name: failing");
         fail(job, 1);
 
         assertThat(run("requeue", job, "--if-running").out()).contains("failed");
         assertThat(run("requeue", job, "--resume").err()).isEmpty();
         fail(job, 2);
-        assertThat(run("requeue", job).err())
-                .contains(
-                        "starts from the beginning, and leaves behind its checkpoint of step 2 in /",
-                        "--resume");
+        assertThat(run("requeue", job).err()).isEmpty();
+        fail(job, 3);
+        assertThat(run("requeue", job, "--restart").err())
+                .contains("starts from the beginning, and leaves behind its checkpoint of step 3 in /");
 
         awaitCopies(job, 1);
         assertThat(run("logs", job).out()).contains("from 0");
-        assertThat(run("events", "--job", job).out()).contains("without its checkpoint of step 2");
+        assertThat(run("events", "--job", job).out()).contains("without its checkpoint of step 3");
         run("cancel", job);
     }
 
@@ -96,14 +96,14 @@ class RequeueIT {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")));
         String array = submit("array: 0-0");
         String task = Long.toString(Long.parseLong(array) + 1);
-        fail(task, 1);
+        cancel(task, 1);
 
         assertThat(requeueAtATerminal(array, ""))
                 .contains("job " + task + " has a checkpoint of step 1", "was not requeued");
         assertThat(requeueAtATerminal(array, "r")).doesNotContain("leaves behind");
-        fail(task, 2);
+        cancel(task, 2);
         assertThat(requeueAtATerminal(task, "s"))
-                .contains("Resume from it", "leaves behind its checkpoint of step 2");
+                .contains("Resume from it", "leaves behind its checkpoint of step 2", "--resume");
 
         await("from 0", "logs", task, "--attempt", "3");
         run("cancel", array);
@@ -155,6 +155,12 @@ class RequeueIT {
                 "{gpus: 1, retries: 0, checkpoint: {signal: none, grace: 1s}, run: [sh, %s/train.sh, %<s], %s}"
                         .formatted(folder, keys));
         return run("submit", "job.yaml", "--parsable").out().strip();
+    }
+
+    private static void cancel(String job, int step) {
+        awaitCopies(job, step);
+        run("cancel", job);
+        shell.run("wait", job);
     }
 
     private static void fail(String job, int step) throws IOException {

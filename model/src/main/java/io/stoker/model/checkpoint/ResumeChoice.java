@@ -9,11 +9,14 @@ public enum ResumeChoice {
     /// At its checkpoint, if it has one.
     RESUME,
     /// At the start.
-    RESTART;
+    RESTART,
+    /// As [#DEFAULT], but a failed job resumes too. Only for jobs that have ended.
+    RESUME_FAILED;
 
     /// {@return whether a job in this state keeps its checkpoint}
     public boolean resumes(JobState state) {
         return this == RESUME
-                || this == DEFAULT && (!state.terminal() || state == JobState.TIMED_OUT);
+                || this != RESTART && (!state.terminal() || state == JobState.TIMED_OUT)
+                || this == RESUME_FAILED && state == JobState.FAILED;
     }
 }

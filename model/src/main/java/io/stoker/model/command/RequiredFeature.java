@@ -1,5 +1,6 @@
 package io.stoker.model.command;
 
+import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.JobSpec;
 import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.level.ClusterFeature;
@@ -43,6 +44,8 @@ public final class RequiredFeature {
                     c.why() == SaveReason.PRECAUTION
                             ? ClusterFeature.INTERRUPTED_EXITS
                             : ClusterFeature.BASE;
+            case Command.ReopenJob c when c.choice() == ResumeChoice.RESUME_FAILED ->
+                    ClusterFeature.FAILED_JOBS_RESUME;
             case ServiceCommand.PutService c when c.spec().route().options().repeatsAll() ->
                     ClusterFeature.NAMED_ROUTE_RETRIES;
             case Command.PutSchedule _,

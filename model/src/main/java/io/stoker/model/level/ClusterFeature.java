@@ -127,6 +127,7 @@ public enum ClusterFeature {
     IGNORED_MEMORY_KILLS(18, "retry rules with the action ignore"),
     NAMED_ROUTE_RETRIES(18, "services that name route.retries: 2"),
     STRICT_SHELL(18),
+    FAILED_JOBS_RESUME(18, "requeues that resume failed jobs"),
     SETUP_KEYS(18, "jobs with setupKey"),
     JOB_ACCOUNTS(18);
 

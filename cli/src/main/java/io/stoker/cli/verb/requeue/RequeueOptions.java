@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.requeue;
 
+import java.util.List;
 import io.stoker.api.RequeueRequest;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
@@ -20,15 +21,12 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class RequeueOptions {
     private static final int MAX_ANSWER_LENGTH = 100;
 
-    /// The states from which an array's tasks start over by default.
-    private static final String STARTS_OVER = "FAILED,CANCELLED";
-
     private RequeueOptions() {}
 
     public static void declare(CommandSpec spec) {
         Options.flag(
                 spec, "Continue from the last checkpoint; refused if there is none.", "--resume");
-        Options.flag(spec, "Start from the beginning, also after a time limit.", "--restart");
+        Options.flag(spec, "Start from the beginning, also after a failure or a time limit.", "--restart");
         Options.flag(spec, "Leave jobs and tasks alone that have ended meanwhile.", "--if-running");
     }
 
@@ -60,7 +58,7 @@ public final class RequeueOptions {
         if (status.tasks() != null) {
             return taskLeavingCheckpoint(jobs, job);
         }
-        boolean startsOver = status.finishedAt() != null && !status.state().equals("TIMED_OUT");
+        boolean startsOver = status.finishedAt() != null && !List.of("TIMED_OUT", "FAILED").contains(status.state());
         return Optional.of(job).filter(_ -> startsOver && status.checkpoint() != null);
     }
 
@@ -68,7 +66,7 @@ public final class RequeueOptions {
         Query query =
                 Query.NONE
                         .with("array", String.valueOf(array.metadata().id()))
-                        .with("state", STARTS_OVER)
+                        .with("state", "CANCELLED")
                         .with("resumable", "true")
                         // A list has the checkpoint only if it is named.
                         .with("fields", "metadata.id,status.checkpoint");

@@ -1,5 +1,6 @@
 package io.stoker.server.api.job;
 
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.control.bounds.Limits;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -24,7 +25,14 @@ import java.util.stream.Stream;
 
 /// Restarts a job that runs, and reopens one that has ended. An array gets both.
 record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
-    record Wanted(String reason, ResumeChoice choice, boolean ifRunning) {}
+    record Wanted(String reason, ResumeChoice choice, boolean ifRunning) {
+        /// {@return the choice for jobs that have ended}
+        ResumeChoice ofEnded(Views views) {
+            return choice == ResumeChoice.DEFAULT && views.has(ClusterFeature.FAILED_JOBS_RESUME)
+                    ? ResumeChoice.RESUME_FAILED
+                    : choice;
+        }
+    }
 
     static Wanted read(Request request) {
         return Bodies.fields(
@@ -106,7 +114,7 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
         List<String> warnings =
                 ended ? checkEnded(views.job(job.id()).orElse(job), wanted) : expected;
         if (ended || reopensTasks) {
-            reopen(job, by, wanted.choice(), restarted);
+            reopen(job, by, wanted.ofEnded(views), restarted);
         }
         return warnings;
     }

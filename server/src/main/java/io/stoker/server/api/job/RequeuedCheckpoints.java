@@ -30,7 +30,7 @@ record RequeuedCheckpoints(Views views, JobImage job, JobRequeues.Wanted wanted)
         List<JobImage> onOneNode = new ArrayList<>();
         for (JobImage one : holders()) {
             boolean ended = one.state().terminal();
-            if (!wanted.choice().resumes(one.state())) {
+            if (!wanted.ofEnded(views).resumes(one.state())) {
                 left.add(one);
             } else if (ended && isInNoStore(one)) {
                 onOneNode.add(one);

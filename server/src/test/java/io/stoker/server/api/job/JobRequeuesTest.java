@@ -70,7 +70,7 @@ class JobRequeuesTest {
         cancel(array + 101, array + 10_049);
 
         JsonNode found = server.get("/api/v1/jobs?resumable=true&limit=1&array=" + array).json();
-        JsonNode reply = server.post("/api/v1/jobs/" + array + "/requeue", "").json();
+        JsonNode reply = server.post("/api/v1/jobs/" + array + "/requeue", "{\"restart\":true}").json();
 
         assertThat(found.at("/items/0/metadata/id").asLong()).isEqualTo(holder);
         assertThat(reply.at("/warnings/0").asText()).contains("job " + holder, "step 4 in /c/4");
@@ -89,6 +89,29 @@ class JobRequeuesTest {
                     .getLast()
                     .join();
         }
+    }
+
+    @Test
+    void aFailedTaskKeepsItsCheckpointButNotUnderScontrolsCommand() {
+        long array = server.submit(ARRAY.replace("0-1", "0-0"));
+        long task = array + 1;
+        server.untilState(task, "RUNNING");
+        server.cluster.hear(task, 4, CheckpointReport.saved(4, "/c/4", 10, 500));
+        fail(task);
+
+        JsonNode reply = server.post("/api/v1/jobs/" + array + "/requeue", "").json();
+
+        assertThat(reply.at("/warnings")).isEmpty();
+        assertThat(server.untilState(task, "RUNNING").at("/status/checkpoint/step").asInt())
+                .isEqualTo(4);
+        fail(task);
+        server.cluster
+                .controller()
+                .propose(at ->
+                        new Command.ReopenJob(at, task, false, "ada", false, ResumeChoice.DEFAULT))
+                .join();
+        assertThat(server.untilState(task, "RUNNING").at("/status/checkpoint/step").isNumber())
+                .isFalse();
     }
 
     @Test
