@@ -37,6 +37,7 @@ services:
     cap_drop: [ALL]
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, SETPCAP]
     volumes:
+      - agents:/var/lib/stoker
       - agent-secrets:/secrets/agents
     tmpfs: ["/tmp:exec"]
     init: true
@@ -90,6 +91,7 @@ services:
 
 volumes:
   controller:
+  agents:
   agent-secrets:
   monitoring-secrets:
   prometheus:

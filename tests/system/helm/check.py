@@ -125,6 +125,7 @@ def upgrade_keeps_the_binding() -> None:
     assert binding("--reuse-values", "--set", "scheduler.binding=extender") == binding() == "extender"
     assert binding("--set", "scheduler.binding=direct") == binding() == "direct"
     run("helm", "uninstall", "old")
+    assert api("GET", "/api/v1/namespaces/old-jobs")["status"]["phase"] == "Active", "the jobs' results are deleted"
     assert 'kube-scheduler:v1.33.4"' in run("helm", "template", CHART, "--kube-version", "v1.33.4-gke.1200")
     old = "helm", "template", CHART, "--kube-version", "v1.31.2"
     assert "kube-scheduler:v1.31.2" in run(*old)

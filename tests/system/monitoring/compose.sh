@@ -47,7 +47,7 @@ echo "ok: every port asks for credentials"
 
 # shellcheck disable=SC2016 # The job expands it.
 controller stoker run --gpus 1 --workdir /tmp -- sh -c \
-  'test -r /secrets/agents -o -r /var/lib/stoker/keys/node/joined-with || echo "confined $(id -u)"' >"$work/job" 2>&1 || true
+  'echo kept >$STOKER_OUTPUT_DIR/result; test -r /secrets/agents -o -r /var/lib/stoker/$STOKER_NODE/keys/node/joined-with || echo "confined $(id -u)"' >"$work/job" 2>&1 || true
 grep -q 'confined 20000' "$work/job" || fail "a job under its allotted id, without the secrets: $(cat "$work/job")"
 echo "ok: a job runs as its own user, and cannot read the secrets"
 
@@ -60,4 +60,6 @@ await "three agents after down and up" is 3 \
 [[ $(secret monitoring token) = "$token" ]] || fail "the secrets changed"
 jobs=$(controller stoker jobs --all -o json)
 grep -q confined <<<"$jobs" || fail "the job is gone: $jobs"
-echo "ok: jobs and secrets outlast the containers"
+await "the job's result" controller stoker cp 1:result /tmp/result
+[[ $(controller cat /tmp/result) = kept ]] || fail "the job's result has changed"
+echo "ok: jobs, results and secrets outlast the containers"

@@ -37,6 +37,8 @@ kind: Namespace
 metadata:
   name: {{ quote .Values.jobs.namespace }}
   labels: {pod-security.kubernetes.io/enforce: baseline}
+  # Deleting it would delete the volume claims with jobs' results.
+  annotations: {helm.sh/resource-policy: keep}
 {{- end }}
 {{- $namespaces := list .Values.jobs.namespace }}
 {{- range .Values.jobs.podTemplates }}

@@ -1,5 +1,6 @@
 package io.stoker.embedded;
 
+import io.stoker.model.edge.FileTree;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.job.Job;
 import io.stoker.cli.config.SecretFile;
@@ -222,7 +223,25 @@ final class LocalBackend implements Backend {
         } finally {
             http.close();
             process.close();
-            temporary.ifPresent(DataDirectory::deleteAll);
+            temporary.ifPresent(LocalBackend::deleteUnlessResults);
+        }
+    }
+
+    private static void deleteUnlessResults(Path data) {
+        if (hasFiles(data.resolve("agent/outputs")) || hasFiles(data.resolve("agent/named"))) {
+            System.err.printf(
+                    "stoker: jobs left results in %s; open it again as dataDir, or delete it%n",
+                    data);
+        } else {
+            DataDirectory.deleteAll(data);
+        }
+    }
+
+    private static boolean hasFiles(Path folder) {
+        try {
+            return !FileTree.files(folder).isEmpty();
+        } catch (IOException unknown) {
+            return true;
         }
     }
 
