@@ -60,6 +60,6 @@ await "three agents after down and up" is 3 \
 [[ $(secret monitoring token) = "$token" ]] || fail "the secrets changed"
 jobs=$(controller stoker jobs --all -o json)
 grep -q confined <<<"$jobs" || fail "the job is gone: $jobs"
-await "the job's result" controller stoker cp 1:result /tmp/result
+await "the job's result" controller stoker cp 1:result /tmp
 [[ $(controller cat /tmp/result) = kept ]] || fail "the job's result has changed"
 echo "ok: jobs, results and secrets outlast the containers"
