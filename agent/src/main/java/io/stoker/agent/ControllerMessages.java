@@ -67,6 +67,9 @@ final class ControllerMessages implements Link.Hearer {
     }
 
     private void serve(long stream, boolean current, ToAgent message) {
+        if (message.getRefused().getCode().equals("list_runs")) {
+            foreignFiles.listRuns();
+        }
         if (current && message.hasRegistered()) {
             foreignFiles.setAside(message.getRegistered());
             foreignFiles

@@ -10,6 +10,7 @@ import io.stoker.model.identity.Timeline.Fork;
 import io.stoker.protocol.proto.FileVerdict;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Registered;
+import io.stoker.protocol.proto.Runs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -23,7 +24,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,11 +45,16 @@ import org.slf4j.LoggerFactory;
 final class ForeignFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ForeignFiles.class);
     private static final int MAX_LINEAGE_BYTES = 4_096;
+
+    /// As many as a registration has room for.
+    private static final int MAX_RUNS = 100_000;
+
     private static final long SHARED_READ_MILLIS = 1_000;
 
     /// A job's folder or an entry beside it, a worker's folder, or a note about a job's folders.
     private static final Pattern NUMBERED =
-            Pattern.compile("(?:\\.keep-|\\.user-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+|\\.[a-z].*)?");
+            Pattern.compile(
+                    "(?:\\.keep-|\\.user-)?(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+|\\.[a-z].*)?");
 
     private final Path data;
     private final Directories directories;
@@ -72,6 +80,9 @@ final class ForeignFiles {
 
     private boolean stored = true;
     private volatile String sharedLineage;
+
+    /// From when a restored controller asks for them until it has taken the registration.
+    private volatile Optional<Runs> runs = Optional.empty();
 
     ForeignFiles(
             Path data,
@@ -115,13 +126,27 @@ final class ForeignFiles {
                 .setHighestJobId(highest.number())
                 .setCluster(cluster.get())
                 .setLineage(claimed)
+                .setListsRuns(true)
                 .setOutputsLineage(sharedLineage);
+        runs.ifPresent(described.getRegisterBuilder().getFilesBuilder()::setRuns);
         return described.build();
     }
 
     /// Notes a job that starts here. Runs on the queue of [DiskActions].
     void ran(long jobId) {
         highest.ran(jobId);
+    }
+
+    /// Makes the next registration name the jobs that ran here last.
+    void listRuns() {
+        Map<Long, Long> epochs = new HashMap<>();
+        numbered(directories.workers())
+                .filter(name -> name.group(2) != null)
+                .map(name -> Map.entry(Long.valueOf(name.group(1)), Long.valueOf(name.group(2))))
+                .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+                .limit(MAX_RUNS)
+                .forEach(run -> epochs.putIfAbsent(run.getKey(), run.getValue()));
+        runs = Optional.of(Runs.newBuilder().putAllEpochs(epochs).build());
     }
 
     /// A controller has found that this directory is a copy of a connected node's.
@@ -140,16 +165,18 @@ final class ForeignFiles {
     }
 
     private static long highestIn(Path folder) {
+        return numbered(folder).mapToLong(name -> Long.parseLong(name.group(1))).max().orElse(0);
+    }
+
+    private static Stream<Matcher> numbered(Path folder) {
         return Stream.of(Objects.requireNonNullElse(folder.toFile().list(), new String[0]))
                 .map(NUMBERED::matcher)
-                .filter(Matcher::matches)
-                .mapToLong(name -> Long.parseLong(name.group(1)))
-                .max()
-                .orElse(0);
+                .filter(Matcher::matches);
     }
 
     /// Moves the files. Runs on the queue of [DiskActions], before any order of the same stream.
     void setAside(Registered answer) {
+        runs = Optional.empty();
         try {
             if (answer.hasFiles()) {
                 moveAll(answer);

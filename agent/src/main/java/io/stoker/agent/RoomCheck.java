@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /// Starts the clean-up before its usual time: while less than a fifth of the disk is free, for each
-/// hundredth that it loses, when it becomes nearly full, and when a worker ends on such a disk. Also
-/// reads the times of early deletions. One thread calls it, once a second.
+/// hundredth that it loses, when it becomes nearly full, and when a worker ends on such a disk.
+/// Also reads the times of early deletions. One thread calls it, once a second.
 final class RoomCheck {
     /// A clean-up reads every ended worker's folder.
     private static final int PAUSE_LOOKS = 5;

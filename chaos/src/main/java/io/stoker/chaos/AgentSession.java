@@ -20,6 +20,7 @@ import io.stoker.model.worker.RunningWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// A controller's end of one agent's stream: [AgentProtocol] over a simulated wire.
@@ -63,7 +64,12 @@ final class AgentSession implements AgentProtocol.Agent {
         this.machine = sender.machine();
         this.incarnation = sender.incarnation();
         this.files =
-                new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""), 0);
+                new Lineage.Claim(
+                        false,
+                        Lineage.parse(sender.lineage()),
+                        Lineage.parse(""),
+                        0,
+                        Optional.of(new TreeMap<>()));
         this.controllers = controllers;
         this.toAgent = toAgent;
         this.agent = agent;

@@ -1,6 +1,5 @@
 package io.stoker.embedded;
 
-import io.stoker.model.edge.FileTree;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.job.Job;
 import io.stoker.cli.config.SecretFile;
@@ -18,6 +17,7 @@ import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.dist.assembly.DataDirectory;
 import io.stoker.model.JobState;
+import io.stoker.model.edge.FileTree;
 import io.stoker.model.edge.NativeLibraries;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;

@@ -163,7 +163,9 @@ final class JobUpdateCodec {
                 body.getHeld(),
                 body.getBy(),
                 body.getFailedOnly(),
-                body.getResumesFailed() ? ResumeChoice.RESUME_FAILED : choice(body.hasResumes(), body.getResumes()));
+                body.getResumesFailed()
+                        ? ResumeChoice.RESUME_FAILED
+                        : choice(body.hasResumes(), body.getResumes()));
     }
 
     static CommandRecord.AmendJob.Builder encode(Command.AmendJob c) {

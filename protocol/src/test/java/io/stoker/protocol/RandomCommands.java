@@ -118,7 +118,7 @@ final class RandomCommands extends RandomCluster {
                                     at % 3 == 0,
                                     text(0, 9),
                                     at % 5 == 0,
-                                    ResumeChoice.values()[Math.floorMod(at / 7, 3)]);
+                                    ResumeChoice.values()[Math.floorMod(at / 7, 4)]);
             case 3 ->
                     at % 2 == 0
                             ? new Command.ReleaseJob(at, number(), text(0, 9))

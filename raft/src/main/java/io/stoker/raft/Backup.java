@@ -2,6 +2,7 @@ package io.stoker.raft;
 
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.Sha256;
+import io.stoker.model.identity.Timeline;
 import io.stoker.model.image.StateImage;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
@@ -56,12 +57,6 @@ public final class Backup {
     private static final byte[] WITHOUT_FILES =
             "stoker backup 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST_BYTES = 32;
-
-    /// Numbers that the old cluster may have given after the backup was taken. Nodes report higher
-    /// ones, but jobs are submitted before the nodes are back.
-    private static final long JOBS_SINCE = 1_000_000;
-
-    private static final long EPOCHS_SINCE = 1_000_000;
 
     private Backup() {}
 
@@ -270,8 +265,8 @@ public final class Backup {
                         TermIndex.valueOf(term, 0),
                         image.forked(
                                 seat.cluster().getLeastSignificantBits(),
-                                JOBS_SINCE,
-                                EPOCHS_SINCE));
+                                Timeline.RESTORE_SKIP,
+                                Timeline.RESTORE_SKIP));
                 storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, null));
             }
             // Last: without it there is no journal here.

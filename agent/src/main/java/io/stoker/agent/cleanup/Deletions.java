@@ -35,7 +35,8 @@ public record Deletions(Path workers) {
 
     /// A folder of a job or of a worker, or a path in it.
     private static final Pattern OF_JOB =
-            Pattern.compile("[a-z-]+/(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+|\\.[a-z][^/\\t]*)?(?:[/\\t].*)?");
+            Pattern.compile(
+                    "[a-z-]+/(\\d{1,18})(?:\\.(\\d{1,18})\\.\\d+|\\.[a-z][^/\\t]*)?(?:[/\\t].*)?");
 
     /// {@return the reason for a deletion at its time}
     public static String after(long keepMillis, String setting) {

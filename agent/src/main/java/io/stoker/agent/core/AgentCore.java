@@ -52,7 +52,7 @@ public final class AgentCore {
 
     /// Refusals that the next attempt may well not meet.
     private static final List<String> PASSING_REFUSALS =
-            List.of("register_again", "not_registered", "closing", "closed");
+            List.of("register_again", "list_runs", "not_registered", "closing", "closed");
 
     private final Settings settings;
     private final Outbox out;

@@ -46,8 +46,7 @@ record DiskBlame(Mark room, Mark margin) {
 
     /// {@return how much the disk may fill until the sizes are too old to tell growth}
     static long stepBytes(DiskSpace disk) {
-        return Math.max(
-                disk.nearlyFullBytes() / 2, Math.min(minBytes(disk), disk.freeBytes()) / 4);
+        return Math.max(disk.nearlyFullBytes() / 2, Math.min(minBytes(disk), disk.freeBytes()) / 4);
     }
 
     /// {@return by how much a worker's folders grew while the disk filled; 0 if that is less than

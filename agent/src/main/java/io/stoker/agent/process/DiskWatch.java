@@ -1,14 +1,12 @@
 package io.stoker.agent.process;
 
-import io.stoker.agent.workdir.ResultSync;
-import io.stoker.agent.os.Inode;
-import java.util.Optional;
-import java.util.stream.Stream;
 import io.stoker.agent.cleanup.DiskUse;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.agent.os.Inode;
 import io.stoker.agent.workdir.DiskNote;
+import io.stoker.agent.workdir.ResultSync;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
@@ -20,17 +18,20 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Ends workers whose folders outgrow the scratch space they asked for, and, when the disk is
-/// nearly full, the one whose folders grew most while it filled. It deletes nothing: their files are then
-/// those of any ended worker.
+/// nearly full, the one whose folders grew most while it filled. It deletes nothing: their files
+/// are then those of any ended worker.
 ///
 /// Looking costs one question to the file system. Folders are measured, in the background and with
 /// the lowest priority, only when the disk has filled by as much as the worker nearest to its limit
-/// has left or by a [DiskBlame#stepBytes], and once a minute for a new worker, under a limit, or on a disk that lacks room.
+/// has left or by a [DiskBlame#stepBytes], and once a minute for a new worker, under a limit, or on
+/// a disk that lacks room.
 final class DiskWatch {
     private static final Duration DU_TIMEOUT = Duration.ofMinutes(30);
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -104,7 +105,8 @@ final class DiskWatch {
         boolean limited = limits.values().stream().anyMatch(limit -> limit > 0);
         boolean unmeasured = !sizes.keySet().containsAll(limits.keySet());
         long filled = freeThen - disk.freeBytes();
-        return nowMillis - measuredAt >= pause && (limited || unmeasured || disk.shortOfAFifth() > 0)
+        return nowMillis - measuredAt >= pause
+                        && (limited || unmeasured || disk.shortOfAFifth() > 0)
                 || limited && filled >= leastLeft()
                 || !disk.nearlyFull() && filled > DiskBlame.stepBytes(disk);
     }

@@ -264,7 +264,8 @@ public final class SetupCache {
     ///   call
     public void prune(OutputSpace space, long now, Predicate<String> runs) throws IOException {
         DiskSpace disk = DiskSpace.of(top);
-        round(space, now, runs).enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
+        round(space, now, runs)
+                .enforce("nodeOutputLimit", space.mostBytes(disk.totalBytes()), disk);
     }
 
     /// {@return the entries that are neither too old nor damaged, after deleting the others}

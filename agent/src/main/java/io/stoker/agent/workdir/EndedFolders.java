@@ -1,15 +1,9 @@
 package io.stoker.agent.workdir;
 
-import io.stoker.agent.os.Trees;
-import java.io.UncheckedIOException;
-import java.nio.file.LinkOption;
-import java.util.function.Predicate;
-import java.util.LinkedHashMap;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.agent.os.Trees;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.edge.EarlyDeletions.Subject;
@@ -18,15 +12,18 @@ import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.EndedJob;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +31,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Deletes the folders in which jobs left outputs and checkpoints: when their time is over, if they
@@ -305,10 +305,9 @@ public record EndedFolders(Directories directories, OutputSpace space, Caches ca
                             .filter(one -> one.startsWith(outputs))
                             .map(one -> outputs.relativize(one).getName(0))
                             .map(directories.outputs()::resolve)
-                            .forEach(
-                                    one ->
-                                            work.computeIfAbsent(one, _ -> new ArrayList<>())
-                                                    .add(worker.work()));
+                            .forEach(one ->
+                                    work.computeIfAbsent(one, _ -> new ArrayList<>())
+                                            .add(worker.work()));
         }
         return work;
     }

@@ -1,6 +1,5 @@
 package io.stoker.agent.workdir;
 
-import java.nio.file.InvalidPathException;
 import io.stoker.agent.os.BlockingCall;
 import io.stoker.agent.os.FileSync;
 import io.stoker.model.Cause;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.stoker.agent.workdir;
 
-import io.stoker.model.edge.Eviction.Kind;
-import io.stoker.model.edge.EarlyDeletions.Subject;
-import io.stoker.agent.cleanup.Cleanup;
-import io.stoker.agent.os.Trees;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.cleanup.Cleanup;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.agent.os.Trees;
 import io.stoker.model.JobSpec;
+import io.stoker.model.edge.EarlyDeletions.Subject;
+import io.stoker.model.edge.Eviction.Kind;
 import io.stoker.protocol.proto.EndedJob;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -143,7 +143,8 @@ class EndedFoldersTest {
                 Files.createDirectories(task.work()).resolve("model"),
                 directories.outputs(12).resolve("file"));
         Files.createFile(task.log());
-        new ResultSync(task).note(List.of(), List.of(directories.outputs(12).resolve("0")), List.of());
+        new ResultSync(task)
+                .note(List.of(), List.of(directories.outputs(12).resolve("0")), List.of());
 
         new EndedFolders(directories, OutputSpace.DEFAULT)
                 .prune(ended, NOW, _ -> false, _ -> free(19_600_000));

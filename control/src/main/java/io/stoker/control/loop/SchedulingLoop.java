@@ -12,6 +12,7 @@ import io.stoker.model.event.FailingNodesChanged;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
+import io.stoker.model.identity.Timeline;
 import io.stoker.model.plan.Plan;
 import io.stoker.scheduler.CycleLimits;
 import io.stoker.scheduler.CyclePause;
@@ -35,6 +36,9 @@ public final class SchedulingLoop implements Loop {
 
     /// Pause before a gang that was refused at commit is planned again.
     private static final long REPLAN_MILLIS = 50;
+
+    /// Nodes register meanwhile, and so no job starts on one that another has run since the backup.
+    private static final long RESTORED_PAUSE_MILLIS = 10_000;
 
     /// Work that gets free room before the queue does.
     public interface Urgent {
@@ -106,6 +110,9 @@ public final class SchedulingLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         plansInFlight = 0;
+        if (isJustRestored(state)) {
+            pausedUntil = now + RESTORED_PAUSE_MILLIS;
+        }
         interruptions.clear();
         rankChanges.clear();
         images.clear(state);
@@ -115,6 +122,13 @@ public final class SchedulingLoop implements Loop {
         lastTickAt = now;
         stirred = true;
         askForTick(now, state, actions);
+    }
+
+    private static boolean isJustRestored(ClusterState state) {
+        return state.timelines()
+                .current()
+                .filter(one -> state.nextEpoch() - one.start().epoch() == Timeline.RESTORE_SKIP)
+                .isPresent();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.command.Command;
+import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.health.FaultKind;
 import io.stoker.model.health.FaultReport;
 import io.stoker.model.health.NodeCheck;
@@ -37,9 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// A stream is unregistered until its `RegisterNode` is committed, and heartbeats and faults before
 /// that are ignored. A follower waits briefly for an election, then redirects the agent. The leader
 /// first has the agent stop live workers that the state does not count; the agent then registers
-/// again. It next journals job numbers that the node has used and the state lacks, and only then
-/// the registration. `Input.Connected` follows the answer, so the node has its number and its
-/// [Lineage.Verdict] before the brain repeats its orders.
+/// again. After a restore it asks which jobs the node has run, and holds them. It next journals job
+/// numbers that the node has used and the state lacks, and only then the registration.
+/// `Input.Connected` follows the answer, so the node has its number and its [Lineage.Verdict]
+/// before the brain repeats its orders.
 ///
 /// Every refusal ends the stream, and the agent registers on a new one with a new instance of this
 /// class. That is also how a node returns after it was lost or its lease ran out, and how a
@@ -58,6 +60,8 @@ public final class AgentProtocol {
 
     /// One node's word must not use up the job numbers, which Slurm's tools keep in 32 bits.
     private static final long MAX_SKIPPED_NUMBERS = 100_000_000;
+
+    private static final int HOLDS_AT_ONCE = 250;
 
     /// A registration.
     ///
@@ -181,6 +185,46 @@ public final class AgentProtocol {
             agent.stopStrays(List.copyOf(strays), hello.files().own().outdated(state));
             return;
         }
+        var since = new JobsRunSince(hello, forks.own(), state);
+        if (!since.mayExist()) {
+            skipNumbers(hello, spec, forks, state);
+        } else if (hello.files().runs().isEmpty()) {
+            agent.refuse("list_runs", "the cluster was restored, and asks which jobs ran here", "");
+        } else {
+            hold(
+                    since.among(hello.files().runs().get()),
+                    () -> controller.read(later -> skipNumbers(hello, spec, forks, later)));
+        }
+    }
+
+    /// Holds jobs that have run since a backup, some at a time. Each is requeued first, because it
+    /// may have been placed by now.
+    private void hold(List<Long> jobs, Runnable then) {
+        if (jobs.isEmpty()) {
+            then.run();
+            return;
+        }
+        int count = Math.min(jobs.size(), HOLDS_AT_ONCE);
+        Reply next =
+                (outcome, _) -> {
+                    if (outcome == null || outcome instanceof Outcome.NotLeader) {
+                        agent.refuse("not_registered", "jobs that ran here were not held", "");
+                    } else {
+                        hold(jobs.subList(count, jobs.size()), then);
+                    }
+                };
+        for (int i = 0; i < count; i++) {
+            long id = jobs.get(i);
+            controller.propose(
+                    at -> new Command.RequeueJob(at, id, "stoker", "it has run since the backup"),
+                    (_, _) -> {});
+            controller.propose(
+                    at -> new Command.HoldJob(at, id, AutomaticHold.RESTORED),
+                    i == count - 1 ? next : (_, _) -> {});
+        }
+    }
+
+    private void skipNumbers(Hello hello, NodeSpec spec, Forks forks, ClusterState state) {
         long highest = hello.files().highestJob();
         if (ranUnknownJobs(hello, highest, forks.own(), state)) {
             // Before the registration, which lets jobs start here and submissions go on.

@@ -5,6 +5,8 @@ import io.stoker.model.identity.Timeline;
 import io.stoker.model.identity.Timeline.Fork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +23,13 @@ public record Lineage(List<Timeline> timelines) {
     /// @param otherCluster whether it last registered with a cluster of another id
     /// @param outputs the lineage of an output folder that other nodes may use too
     /// @param highestJob the highest job number that the node has run
-    public record Claim(boolean otherCluster, Lineage own, Lineage outputs, long highestJob) {}
+    /// @param runs the newest epoch of each job that it has run; empty until it is asked for them
+    public record Claim(
+            boolean otherCluster,
+            Lineage own,
+            Lineage outputs,
+            long highestJob,
+            Optional<SortedMap<Long, Long>> runs) {}
 
     /// What the agent must do before it takes orders.
     ///

@@ -199,6 +199,38 @@ class ReplacedJournalIT {
         assertThat(folder.resolve("shared/1000002/file")).hasContent("new-output");
     }
 
+    @Test
+    void aRestoreHoldsTheJobsThatHaveRunSinceTheBackup() throws Exception {
+        String waits = "echo ran >>%1$s/$STOKER_JOB_ID; until [ -e %1$s/%2$s ]; do sleep 0.1; done";
+        try (var _ = agent("n1")) {
+            try (var _ = controller("c")) {
+                run("submit --gpus 0 --cpus 0.1 -- sh -c", waits.formatted(folder, "late"));
+                run("submit --gpus 1 --cpus 0.1 -- sh -c", waits.formatted(folder, "go"));
+                TestWaits.await().until(() -> starts(1) == 1 && starts(2) == 1);
+                run("submit --gpus 0 -d afterok:2 -- sh -c", waits.formatted(folder, "go"));
+                run("submit --gpus 0 -d afterok:1 -- sh -c", waits.formatted(folder, "go"));
+                run("backup", "backup");
+                Files.createFile(folder.resolve("go"));
+                run("wait", "3");
+            }
+            run("restore backup --data-dir", "restored");
+            try (var _ = controller("restored")) {
+                TestWaits.await().until(() -> run("why", "2").contains("since the backup"));
+                Files.createFile(folder.resolve("late"));
+                run("wait", "4");
+                run("release", "2");
+                run("wait", "2");
+
+                assertThat(run("why", "3")).contains("since the backup");
+                assertThat(Stream.of(1, 2, 3, 4).map(this::starts)).containsExactly(1L, 2L, 1L, 1L);
+            }
+        }
+    }
+
+    private long starts(int job) {
+        return folder.resolve(Integer.toString(job)).toFile().length() / "ran\n".length();
+    }
+
     /// Runs a job that shows what it finds, and leaves a log, an output and a checkpoint file.
     private void leave(String word, int job) {
         submit(word);

@@ -83,7 +83,8 @@ class RequeueIT {
         assertThat(run("requeue", job).err()).isEmpty();
         fail(job, 3);
         assertThat(run("requeue", job, "--restart").err())
-                .contains("starts from the beginning, and leaves behind its checkpoint of step 3 in /");
+                .contains(
+                        "starts from the beginning, and leaves behind its checkpoint of step 3 in /");
 
         awaitCopies(job, 1);
         assertThat(run("logs", job).out()).contains("from 0");

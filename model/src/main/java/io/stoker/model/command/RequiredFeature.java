@@ -1,7 +1,7 @@
 package io.stoker.model.command;
 
-import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.JobSpec;
+import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.level.FeatureLevel;

@@ -17,6 +17,10 @@ public final class AutomaticHold {
             FAILURE_RULE
                     + "a lost key of private variables (restore the controller's ca/, or submit again)";
 
+    public static final String RESTORED =
+            FAILURE_RULE
+                    + "restores (a node has run it since the backup; release it to run it again, or cancel it)";
+
     /// Followed by a code of the job's own list.
     public static final String EXIT_CODE = "exit code ";
 

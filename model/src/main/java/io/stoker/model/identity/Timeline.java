@@ -16,6 +16,10 @@ public record Timeline(long number, long id, Fork start) implements Resource {
     /// How many of the newest timelines the state keeps.
     public static final int MAX_KEPT = 1_000;
 
+    /// How many job numbers and epochs a restore skips. The old cluster may have used some, and
+    /// jobs are submitted before the nodes are back to report them.
+    public static final long RESTORE_SKIP = 1_000_000;
+
     /// The first job number and epoch that mean something else after a fork of the journal.
     public record Fork(long jobId, long epoch) {
         /// Every number keeps its meaning.

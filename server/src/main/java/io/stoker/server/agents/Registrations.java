@@ -12,6 +12,8 @@ import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +53,11 @@ final class Registrations {
                 !claim.getCluster().isEmpty() && !claim.getCluster().equals(endpoint.cluster()),
                 Lineage.parse(claim.getLineage()),
                 Lineage.parse(claim.getOutputsLineage()),
-                claim.getHighestJobId());
+                claim.getHighestJobId(),
+                // An agent of 0.5.0 cannot be asked.
+                claim.hasRuns() || !claim.getListsRuns()
+                        ? Optional.of(new TreeMap<>(claim.getRuns().getEpochsMap()))
+                        : Optional.empty());
     }
 
     static FileVerdict.Builder encode(Lineage.Verdict verdict) {

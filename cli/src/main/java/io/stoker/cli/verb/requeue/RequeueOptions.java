@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.requeue;
 
-import java.util.List;
 import io.stoker.api.RequeueRequest;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
@@ -13,6 +12,7 @@ import io.stoker.cli.verb.attach.HiddenInput;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +26,10 @@ public final class RequeueOptions {
     public static void declare(CommandSpec spec) {
         Options.flag(
                 spec, "Continue from the last checkpoint; refused if there is none.", "--resume");
-        Options.flag(spec, "Start from the beginning, also after a failure or a time limit.", "--restart");
+        Options.flag(
+                spec,
+                "Start from the beginning, also after a failure or a time limit.",
+                "--restart");
         Options.flag(spec, "Leave jobs and tasks alone that have ended meanwhile.", "--if-running");
     }
 
@@ -58,7 +61,9 @@ public final class RequeueOptions {
         if (status.tasks() != null) {
             return taskLeavingCheckpoint(jobs, job);
         }
-        boolean startsOver = status.finishedAt() != null && !List.of("TIMED_OUT", "FAILED").contains(status.state());
+        boolean startsOver =
+                status.finishedAt() != null
+                        && !List.of("TIMED_OUT", "FAILED").contains(status.state());
         return Optional.of(job).filter(_ -> startsOver && status.checkpoint() != null);
     }
 

@@ -1,6 +1,5 @@
 package io.stoker.server.api.job;
 
-import io.stoker.model.level.ClusterFeature;
 import io.stoker.control.bounds.Limits;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -9,6 +8,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.image.JobImage;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.text.Plural;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.http.Asking;

@@ -70,7 +70,8 @@ class JobRequeuesTest {
         cancel(array + 101, array + 10_049);
 
         JsonNode found = server.get("/api/v1/jobs?resumable=true&limit=1&array=" + array).json();
-        JsonNode reply = server.post("/api/v1/jobs/" + array + "/requeue", "{\"restart\":true}").json();
+        JsonNode reply =
+                server.post("/api/v1/jobs/" + array + "/requeue", "{\"restart\":true}").json();
 
         assertThat(found.at("/items/0/metadata/id").asLong()).isEqualTo(holder);
         assertThat(reply.at("/warnings/0").asText()).contains("job " + holder, "step 4 in /c/4");
