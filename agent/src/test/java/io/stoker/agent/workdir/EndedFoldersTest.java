@@ -67,7 +67,7 @@ class EndedFoldersTest {
         assertThat(directories.checkpoints().resolve("2")).doesNotExist();
     }
 
-    /// Of 100 MB.
+    /// Of a hundred million bytes.
     private static DiskSpace free(long bytes) {
         return new DiskSpace(bytes, 100_000_000, 0, 0);
     }
