@@ -26,7 +26,7 @@ class ImportTest {
         assertThat(
                         ran.out()
                                 .replaceAll(
-                                        "(run|setup):\\n( +)- bash\\n.*\\n.*\\n(\\2  .*\\n)+",
+                                        "(run):\\n( +)- bash\\n.*\\n.*\\n(\\2  .*\\n)+",
                                         "$1: SCRIPT\n"))
                 .isEqualTo(yaml);
         assertThat(ran.err()).doesNotContain("to do:");
@@ -95,7 +95,7 @@ class ImportTest {
                 # approximated:
                 #   line 2   num_nodes        `workers`: in SKYPILOT_NODE_IPS all but the first are names of nodes
                 #   line 8   resources.ports  the program keeps its number, which `stoker port-forward JOB NUMBER` reaches; `ports` lets the node choose one
-                #   line 10  setup            `setup`: it runs again when its text, `env` or the upload changes; with an `image`, only what it writes to its working directory is kept
+                #   line 10  setup            `run`: it comes first at each start; to cache what it installs, move that into `setup` with a `setupKey`
                 # left out:
                 #   line 4   resources.infra  `nodeSelector` chooses nodes by their labels
                 name: finetune
@@ -107,8 +107,6 @@ class ImportTest {
                 onePerNode: true
                 env:
                   MODEL: "13b"
-                setup: SCRIPT
-                setupKey: []
                 run: SCRIPT
                 """);
     }

@@ -34,22 +34,6 @@ final class SkyPilotTask {
             export SKYPILOT_SETUP_NUM_GPUS_PER_NODE=$SKYPILOT_NUM_GPUS_PER_NODE
             """;
 
-    /// SkyPilot's `run` finds what `setup` wrote to the working directory. Where that is new for
-    /// each worker, `setup` works in a cached copy.
-    private static final String IF_OWN_DIRECTORY = "if [ . -ef ../work ] && [ -L ../setup ]; then ";
-
-    private static final String ENTER_COPY =
-            IF_OWN_DIRECTORY
-                    + "[ ! . -ef \"$HOME\" ] || HOME=$STOKER_SETUP_DIR/workdir; "
-                    + "cp -a . \"$STOKER_SETUP_DIR/workdir\" && cd \"$STOKER_SETUP_DIR/workdir\" || exit; fi\n";
-    private static final String COPY_BACK =
-            IF_OWN_DIRECTORY + "cp -af \"$STOKER_SETUP_DIR/workdir/.\" . || exit; fi\n";
-
-    /// Signs of a `setup` whose effect no later job would find.
-    private static final Pattern OF_ONE_START =
-            Pattern.compile(
-                    "SKYPILOT_|STOKER_|/tmp\\b|TMPDIR|(?<![&>|<])&(?![&>])|\\b(nohup|setsid|tmux|screen|systemctl|service|start|daemon\\w*)\\b");
-
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
     private static final Pattern GPU_MEMORY =
             Pattern.compile("(?i)(?:\\w+:)?(\\d+[GM]B)\\+?(?::(.*))?");
@@ -144,19 +128,12 @@ final class SkyPilotTask {
                         : "";
         run = SkyPilotService.withPorts(task, run, variables, job);
         job.putPairs("env", variables);
-        if (OF_ONE_START.matcher(setup).find()
-                || !setup.isBlank() && task.at("resources").has("image_id")) {
+        if (!setup.isBlank()) {
+            // A task does not say whether its setup only makes files, or what those depend on.
             task.approximated(
                     "setup",
-                    "`run`: it comes first at each start, because it uses an image, SKYPILOT_* or /tmp, or starts a process in the background");
+                    "`run`: it comes first at each start; to cache what it installs, move that into `setup` with a `setupKey`");
             run = "(\n" + SETUP_VARIABLES + ended(setup) + ") || exit\n" + run;
-        } else if (!setup.isBlank()) {
-            task.approximated(
-                    "setup",
-                    "`setup`: it runs again when its text, `env` or the upload changes; with an `image`, only what it writes to its working directory is kept");
-            job.putTexts("setup", List.of("bash", "-c", ENTER_COPY + setup));
-            job.putTexts("setupKey", job.has("upload") ? List.of(".") : List.of());
-            run = COPY_BACK + run;
         }
         if (task.whole("num_nodes", 1) > 1) {
             task.approximated(

@@ -261,18 +261,13 @@ class ImportMeaningTest {
     }
 
     @Test
-    void skypilotsSetupIsCachedUnlessItsEffectEndsWithTheJob() throws IOException {
-        assertThat(SetupCommand.of(job(ForeignSystem.SKYPILOT, "{setup: 'a && b 2>&1', run: c}")))
-                .get()
-                .asString()
-                .contains("a && b 2>&1");
-        assertThat(job(ForeignSystem.SKYPILOT, "{setup: a, run: c}").setupKey())
-                .contains(List.of());
-        for (String setup : List.of("redis-server &", "wget -P /tmp x", "echo $SKYPILOT_TASK_ID")) {
-            JobSpec job = job(ForeignSystem.SKYPILOT, "{setup: '%s', run: c}".formatted(setup));
-            assertThat(SetupCommand.of(job)).isEmpty();
-            assertThat(job.workload().toString()).contains(setup);
-        }
+    void skypilotsSetupComesFirstAtEachStartWhateverItsText() throws IOException {
+        JobSpec job = job(ForeignSystem.SKYPILOT, "{setup: echo first, run: echo second}");
+
+        assertThat(SetupCommand.of(job)).isEmpty();
+        assertThat(output(job)).isEqualTo("first\nsecond\n");
+        assertThat(output(job(ForeignSystem.SKYPILOT, "{setup: exit 1, run: echo second}")))
+                .isEmpty();
     }
 
     @Test
