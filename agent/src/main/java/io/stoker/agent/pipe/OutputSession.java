@@ -9,15 +9,18 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// Sends a worker's output to one client.
 ///
 /// The client's `START` frames have three words: how many bytes it has of `DATA`, of `ERRORS` and
 /// of `NOTES`. The first says where to begin, and later ones confirm what has arrived. The agent
-/// begins with `READY`, and ends with `EXIT` when the worker has ended and all is sent.
+/// begins with `READY`, and ends with `EXIT` when the worker has ended and all is sent. While there
+/// is nothing to send, empty `NOTES` show that the node and the way to it still work.
 record OutputSession(OutputPipes pipes, WorkerDirectory directory, Frames frames) {
 
     private static final int MAX_NOTE_BYTES = 64 << 10;
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     void run() throws IOException {
         long[] offsets = confirm();
@@ -42,7 +45,12 @@ record OutputSession(OutputPipes pipes, WorkerDirectory directory, Frames frames
 
     private void send(long[] offsets, CompletableFuture<Void> closed)
             throws IOException, InterruptedException {
+        long heartbeatNanos = System.nanoTime();
         while (!closed.isDone()) {
+            if (System.nanoTime() - heartbeatNanos >= HEARTBEAT_NANOS) {
+                heartbeatNanos = System.nanoTime();
+                frames.write(Type.NOTES);
+            }
             OutputPipes.News news = pipes.read(offsets[0], offsets[1]);
             // Notes from before the start come first, and those about the end come last.
             byte[] notes = notes(offsets[2]);

@@ -170,6 +170,31 @@ class ThreeControllersIT {
     }
 
     @Test
+    void aPipeThroughAFollowerIsWholeAfterTheLeaderFreezes() throws Exception {
+        start("c1");
+        node = Optional.of(startNode());
+        start("c2", "--join", controllers.getFirst().url());
+        start("c3", "--join", controllers.getFirst().url());
+        Path hold = Files.createFile(folder.resolve("hold"));
+        String input = "0123456789\r\n".repeat(400_000);
+        String script =
+                "cat; while [ -e %s ]; do sleep 0.1; done; echo end; echo apart >&2"
+                        .formatted(hold);
+        LiveProcess frozen = leader();
+        Shell follower = shell(controllers.get((controllers.indexOf(frozen) + 1) % 3));
+        Shell.Running run =
+                follower.typing(input).start("run", "--cpus", "0.1", "--", "sh", "-c", script);
+        TestWaits.await().until(() -> run.out().size() == input.length());
+
+        frozen.signal("STOP");
+        Files.delete(hold);
+
+        assertThat(run.end().get().code()).as(run.err().toString()).isZero();
+        assertThat(run.end().get().out().equals(input + "end\n")).as("the same bytes").isTrue();
+        assertThat(run.end().get().err()).contains("apart");
+    }
+
+    @Test
     void readsThroughAFollowerSurviveAnElection() throws Exception {
         start("c1");
         node = Optional.of(startNode());

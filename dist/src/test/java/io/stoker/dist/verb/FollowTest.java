@@ -161,6 +161,29 @@ class FollowTest {
     }
 
     @Test
+    void aPipedRunInAPodGetsItsLogUnchangedOrFails() {
+        String done = Jobs.ended(12, "COMPLETED", 0, "SUCCESS");
+        String second = done.replace("\"attempt\":1", "\"attempt\":2");
+        server.on("POST /api/v1/jobs?user=ana", 201, Jobs.running(12))
+                .on("GET /api/v1/jobs/12", Jobs.running(12))
+                .problem("GET /api/v1/jobs/12/stdout?attempt=1", 409, "wrong_state", "only its log")
+                .on(lines("attempt=1&follow"), last(page("0-5", 1, "0 a", "0 end~"), done))
+                .on(lines("attempt=1&follow"), last(page("0-2", 1, "0 \\ufffd"), done))
+                .on(lines("attempt=1&follow"), last(page("0-2", 1, "0 a"), second))
+                .on(lines("attempt=2&follow"), last(page("0-2", 1, "0 a"), second));
+
+        assertThat(shell.run("run", "--", "work"))
+                .returns(0, Shell.Ran::code)
+                .returns("a\nend", Shell.Ran::out);
+        for (String loss : new String[] {"no other text than UTF-8", "it started again"}) {
+            Shell.Ran ran = shell.run("run", "--", "work");
+
+            assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCode.FAILURE);
+            assertThat(ran.err()).contains("is not whole", loss);
+        }
+    }
+
+    @Test
     void followsFromTheLastLines() {
         server.on("GET /api/v1/jobs/12", Jobs.running(12))
                 .on(lines("attempt=1&tail=1&follow"), page("0-90", 1, "0 last"))

@@ -23,15 +23,24 @@ final class PodLogs {
     private final List<WorkerLines.Line> lines = new ArrayList<>();
     private final ByteArrayOutputStream plain = new ByteArrayOutputStream();
 
+    private final boolean full;
+
     /// @param stamped lines that each begin with their time
     PodLogs(byte[] stamped) {
-        for (String line : new String(stamped, StandardCharsets.UTF_8).split("\n")) {
+        full = stamped.length >= MAX_BYTES;
+        for (String line :
+                new String(stamped, StandardCharsets.UTF_8).splitWithDelimiters("\n", 0)) {
             int space = line.indexOf(' ');
+            if (line.equals("\n") && !lines.isEmpty()) {
+                WorkerLines.Line last = lines.removeLast();
+                lines.add(new WorkerLines.Line(last.offset(), last.at(), last.text(), false));
+                plain.write('\n');
+                continue;
+            }
             try {
                 long at = Instant.parse(line.substring(0, Math.max(0, space))).toEpochMilli();
-                lines.add(new WorkerLines.Line(plain.size(), at, line.substring(space + 1), false));
-                plain.writeBytes(
-                        (line.substring(space + 1) + "\n").getBytes(StandardCharsets.UTF_8));
+                lines.add(new WorkerLines.Line(plain.size(), at, line.substring(space + 1), true));
+                plain.writeBytes(line.substring(space + 1).getBytes(StandardCharsets.UTF_8));
             } catch (DateTimeParseException notOfThePod) {
                 // An empty log, or a message of the kubelet.
                 return;
@@ -64,8 +73,8 @@ final class PodLogs {
                         .map(BoundedPattern::of);
         List<WorkerLines.Line> found = new ArrayList<>();
         long bytes = 0;
-        for (WorkerLines.Line line : lines) {
-            if (line.offset() < question.offset() || line.at() < question.sinceAt()) {
+        for (WorkerLines.Line line : from(question.offset())) {
+            if (line.at() < question.sinceAt()) {
                 continue;
             }
             if (question.tail() == 0 && bytes >= question.mostBytes()
@@ -78,13 +87,42 @@ final class PodLogs {
                 bytes += line.text().length() + 1;
             }
         }
+        String dropped =
+                question.offset() > plain.size()
+                        ? "the kubelet has rotated its log"
+                        : full ? "only the first 16 MiB of a pod's log are read" : "";
         return new WorkerLines(
                 true,
                 last(found, question),
                 Math.max(question.offset(), plain.size()),
                 now,
                 false,
-                "");
+                "",
+                dropped,
+                false,
+                !dropped.isEmpty());
+    }
+
+    /// {@return the lines from an offset on, with the rest of one that had no end there before}
+    private List<WorkerLines.Line> from(long offset) {
+        List<WorkerLines.Line> rest = new ArrayList<>();
+        for (int i = 0; i < lines.size(); i++) {
+            WorkerLines.Line line = lines.get(i);
+            long end = i + 1 < lines.size() ? lines.get(i + 1).offset() : plain.size();
+            if (line.offset() >= offset) {
+                rest.add(line);
+            } else if (end > offset) {
+                byte[] text = line.text().getBytes(StandardCharsets.UTF_8);
+                int read = (int) (offset - line.offset());
+                rest.add(
+                        new WorkerLines.Line(
+                                offset,
+                                line.at(),
+                                new String(text, read, text.length - read, StandardCharsets.UTF_8),
+                                line.open()));
+            }
+        }
+        return rest;
     }
 
     private static List<WorkerLines.Line> last(

@@ -10,7 +10,7 @@ import java.util.List;
 /// @param reachedAt when what stands before it was written, epoch milliseconds
 /// @param more whether there is more to read at once
 /// @param problem why lines may be missing, empty when none are
-/// @param deleted when and why the node deleted the log; empty if it has not
+/// @param deleted when and why the node deleted the log, or its dropped part; empty if it has not
 /// @param watched whether the node will say when the log grows
 /// @param dropped whether a part of the log that these lines span is gone
 public record WorkerLines(

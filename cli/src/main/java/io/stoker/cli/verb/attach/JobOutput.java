@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,13 @@ public final class JobOutput {
     private long errorBytes;
     private long noteBytes;
     private boolean connected;
+
+    /// A node sends something every 3 s. This doubles with each use, for a slow line's sake.
+    private volatile Duration maxSilence = Duration.ofSeconds(12);
+
+    /// Since when a frame is awaited; empty while the reader of the output is.
+    private volatile OptionalLong awaitedNanos = OptionalLong.empty();
+
     private @Nullable Job job;
 
     /// Why a part of the newest attempt's output is missing; empty when none is.
@@ -171,8 +179,10 @@ public final class JobOutput {
         Query query = Query.NONE.with("attempt", attempt);
         connected = false;
         try (Frames frames = reconnect.client().jobs().tunnel(id, "stdout", query)) {
+            Thread watch = Thread.ofPlatform().daemon().start(() -> closeWhenSilent(frames));
+            frames.onClose(watch::interrupt);
             confirm(frames);
-            if (frames.read().type() != Frames.Type.READY) {
+            if (read(frames).type() != Frames.Type.READY) {
                 return Optional.of(withoutPipes());
             }
             connected = true;
@@ -192,6 +202,29 @@ public final class JobOutput {
         }
     }
 
+    private Frames.Frame read(Frames frames) throws IOException {
+        awaitedNanos = OptionalLong.of(System.nanoTime());
+        try {
+            return frames.read();
+        } finally {
+            awaitedNanos = OptionalLong.empty();
+        }
+    }
+
+    /// A node or controller that loses its power closes no connection.
+    private void closeWhenSilent(Frames frames) {
+        try {
+            do {
+                Thread.sleep(PAUSE);
+            } while (awaitedNanos.stream()
+                    .allMatch(since -> System.nanoTime() - since < maxSilence.toNanos()));
+            maxSilence = maxSilence.multipliedBy(2);
+            frames.close();
+        } catch (InterruptedException closed) {
+            // The connection has ended by itself.
+        }
+    }
+
     private Result withoutPipes() {
         missing = "its node has only its log";
         return Result.ONLY_LOG;
@@ -200,7 +233,7 @@ public final class JobOutput {
     private Result receive(Frames frames) throws IOException {
         long confirmed = outputBytes + errorBytes;
         while (true) {
-            Frames.Frame frame = frames.read();
+            Frames.Frame frame = read(frames);
             int length = frame.bytes().length;
             switch (frame.type()) {
                 case DATA -> {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the lines of one attempt page by page, and prints them. Lines of several ranks carry their
 /// rank; those of one are printed as they are.
@@ -73,9 +74,22 @@ public final class LinePages {
         private final boolean exact;
         private String why = "";
 
+        /// The attempt that has printed last.
+        private @Nullable LinePages printer;
+
         /// @param exact whether every byte counts, and not only whole lines
         public Loss(boolean exact) {
             this.exact = exact;
+        }
+
+        private void notePrinted(String text, LinePages attempt) {
+            if (exact && text.indexOf('\ufffd') >= 0) {
+                why = "its node has only its log, which holds no other text than UTF-8";
+            }
+            if (exact && printer != null && !attempt.equals(printer)) {
+                why = "it started again, and an earlier attempt's output is printed too";
+            }
+            printer = attempt;
         }
 
         /// {@return empty if nothing is lost}
@@ -301,9 +315,7 @@ public final class LinePages {
     private void print(LogLines.Line line, boolean several, boolean follow) {
         noteMember(line);
         String text = line.text();
-        if (loss.exact && text.indexOf('\ufffd') >= 0) {
-            loss.why = "its node has only its log, which holds no other text than UTF-8";
-        }
+        loss.notePrinted(text, this);
         if (session.terminal().outInteractive()) {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
         }

@@ -183,7 +183,9 @@ final class LineReads {
                 unavailable.add(worker);
                 missing.put(worker, new Missing("unavailable", answer.problem()));
             } else if (!answer.deleted().isEmpty()) {
-                missing.put(worker, new Missing("no_log", answer.deleted()));
+                missing.put(
+                        worker,
+                        new Missing(answer.dropped() ? "dropped" : "no_log", answer.deleted()));
             } else if (!answer.known() && !(ranks.replaceable() && worker.startedAt() == 0)) {
                 missing.put(worker, new Missing("no_log", "its node has no log of it"));
             } else if (answer.dropped()) {
