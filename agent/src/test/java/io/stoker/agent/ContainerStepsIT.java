@@ -9,7 +9,9 @@ import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Workload;
 import io.stoker.model.edge.FileTree;
+import io.stoker.model.feature.ScriptImage;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.sbatch.SlurmScript;
@@ -19,6 +21,8 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +95,10 @@ class ContainerStepsIT {
     }
 
     private void start(String body) {
+        start(body, UnaryOperator.identity());
+    }
+
+    private void start(String body, UnaryOperator<JobSpec> change) {
         var submission =
                 new SlurmScript.Submission(
                         "#!/bin/sh\n#SBATCH --gres=gpu:2\n" + body,
@@ -105,7 +113,8 @@ class ContainerStepsIT {
                         false);
         var script = (SlurmScript.Job) SlurmScript.read(submission);
         var defaults = new JobFile.Defaults(0, "ana");
-        JobSpec spec = ((JobFile.Accepted) JobFile.parse(script.file(), defaults)).spec();
+        JobSpec spec =
+                change.apply(((JobFile.Accepted) JobFile.parse(script.file(), defaults)).spec());
         controller.start(
                 FakeController.order(
                                 ++job, 1, 0, spec, List.of("localhost"), 0b11, FreePorts.next())
@@ -213,5 +222,32 @@ class ContainerStepsIT {
         TestWaits.await()
                 .until(() ->
                         Files.notExists(top.resolve("agent/workers/" + job + ".1.0/containers")));
+    }
+
+    @Test
+    void stepsStayInTheImageThatTheSiteHasAccepted() {
+        // Such a script leaves the container to its step.
+        for (String option :
+                List.of("", "--container-image=a.sqsh", "--container-image=./big.sqsh")) {
+            start(
+                    "#SBATCH --container-image=./a.sqsh\n",
+                    spec -> {
+                        var variables = new TreeMap<>(spec.environment());
+                        variables.put(ScriptImage.ONLY, "1");
+                        return spec.withEnvironment(variables)
+                                .withWorkload(
+                                        new Workload.Script(
+                                                "#!/bin/sh\nexec srun %s cat /which"
+                                                        .formatted(option),
+                                                List.of()));
+                    });
+            controller.awaitExited(job, 1, 0);
+
+            assertThat(controller.log(job, 1, 0))
+                    .contains(
+                            option.contains("big")
+                                    ? "a.sqsh, which admitCommand has accepted"
+                                    : "image\n");
+        }
     }
 }

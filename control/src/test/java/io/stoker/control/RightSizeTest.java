@@ -19,6 +19,7 @@ import io.stoker.model.gang.WorkerSize;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
+import io.stoker.model.worker.RunningWorker;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -167,5 +168,23 @@ class RightSizeTest {
                                 .worker()
                                 .memoryMib())
                 .isEqualTo(1_200);
+    }
+
+    @Test
+    void nothingGrowsBeyondTheSizeThatTheSiteHasAccepted() {
+        long job =
+                theatre.submit(
+                        new WorkerSize(4_000, 1_100, 1_000).asCeilingOf(job("cpus,memory", 1)));
+        theatre.startAll(job);
+        var worker = new RunningWorker(job, theatre.epochOf(job), 0);
+        theatre.step(new Input.WorkerUsed(worker, 0, 500));
+        theatre.pass(10_000);
+        theatre.step(new Input.WorkerUsed(worker, 40_000, 950));
+        theatre.pass(1_000);
+
+        assertThat(theatre.job(job).liveAttempt().orElseThrow().workers().getFirst().allocation())
+                .returns(1_100L, Allocation::memoryMib)
+                .returns(4_000, Allocation::cpuMilli);
+        assertThat(after(job, OUT_OF_MEMORY).memoryMib()).isEqualTo(1_100);
     }
 }

@@ -2,8 +2,10 @@ package io.stoker.agent.slurm;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.StepProcesses;
+import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.text.HostList;
 import io.stoker.protocol.proto.StepStart;
+import io.stoker.spec.sbatch.ContainerOptions;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
@@ -64,6 +66,10 @@ final class Srun {
         this.request = SrunRequest.of(line, hosts, perNode, ask.environment());
         if (programs.isPresent()) {
             programs.get().requireTasks(request.taskCount());
+        }
+        if (job.containsKey(ScriptImage.ONLY)) {
+            ContainerOptions.decode(job.getOrDefault(ContainerOptions.VARIABLE, ""))
+                    .requireImageOf(request.argv(), ask.directory().toString());
         }
         StepSize asked = StepSize.of(line, request, ask.environment(), job);
         this.size = asked.within(StepSize.ofWorker(job));

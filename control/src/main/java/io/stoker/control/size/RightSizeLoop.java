@@ -99,10 +99,10 @@ public final class RightSizeLoop implements Loop {
         String reason =
                 "its use was measured for %d s".formatted(recommendation.measuredMillis() / 1_000);
         if (job.attempts().stream().anyMatch(one -> one.cause() == Cause.OUT_OF_MEMORY)) {
-            size = larger(size, new WorkerSize(0, current.memoryMib(), current.gpuMilli()));
+            size = size.max(new WorkerSize(0, current.memoryMib(), current.gpuMilli()));
         }
         if (last.cause() == Cause.OUT_OF_MEMORY) {
-            size = larger(size, raised(job, job.attempts().stream().map(Attempt::largestWorker)));
+            size = size.max(raised(job, job.attempts().stream().map(Attempt::largestWorker)));
             reason = "attempt %d ran out of memory".formatted(last.number());
         }
         size = fitting(state, job.spec(), size);
@@ -126,8 +126,7 @@ public final class RightSizeLoop implements Loop {
                     fitting(
                             state,
                             job.spec(),
-                            larger(
-                                    current,
+                            current.max(
                                     raised(
                                             job,
                                             service.revisions().stream()
@@ -150,7 +149,7 @@ public final class RightSizeLoop implements Loop {
     private static WorkerSize raised(Job job, Stream<WorkerSize> earlier) {
         Attempt last = job.attempts().getLast();
         WorkerSize held = last.largestWorker();
-        WorkerSize before = earlier.reduce(held, RightSizeLoop::larger);
+        WorkerSize before = earlier.reduce(held, WorkerSize::max);
         List<String> chosen = WorkerSize.optedIn(job.spec());
         WorkerSize asked = WorkerSize.of(job.spec());
         if (Recommendation.ofGpu(last.image().message())) {
@@ -168,21 +167,14 @@ public final class RightSizeLoop implements Loop {
                 0, chosen.contains(WorkerSize.MEMORY) && asked.memoryMib() > 0 ? mib : 0, 0);
     }
 
-    private static WorkerSize larger(WorkerSize a, WorkerSize b) {
-        return new WorkerSize(
-                Math.max(a.cpuMilli(), b.cpuMilli()),
-                Math.max(a.memoryMib(), b.memoryMib()),
-                Math.max(a.gpuMilli(), b.gpuMilli()));
-    }
-
     /// {@return the wanted size, with each increase cut so that the whole gang still fits the
     /// cluster}
-    private static WorkerSize fitting(ClusterState state, JobSpec job, WorkerSize wanted) {
+    private static WorkerSize fitting(ClusterState state, JobSpec job, WorkerSize size) {
+        WorkerSize wanted = size.allowedFor(job);
         WorkerSize from = WorkerSize.of(job);
         int lowCpu = Math.min(from.cpuMilli(), wanted.cpuMilli());
         int lowGpu = Math.min(from.gpuMilli(), wanted.gpuMilli());
-        Predicate<WorkerSize> fits =
-                size -> GangSizes.tooLarge(state, 0, size.applyTo(job)) == null;
+        Predicate<WorkerSize> fits = one -> GangSizes.tooLarge(state, 0, one.applyTo(job)) == null;
         long memory =
                 largest(
                         from.memoryMib(),

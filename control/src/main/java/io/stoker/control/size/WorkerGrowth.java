@@ -59,12 +59,15 @@ final class WorkerGrowth {
                         * AHEAD_MILLIS
                         / Math.max(1_000, now - before.at());
         long expected = memoryMib + Math.min(rise, 2 * memoryMib);
+        WorkerSize most =
+                new WorkerSize((int) (GROWTH * held.cpuMilli()), (long) (GROWTH * expected), 0)
+                        .allowedFor(worker.job().spec());
         long memory = held.memoryMib();
         if (chosen.contains(WorkerSize.MEMORY) && memory > 0 && expected >= FULL_RATIO * memory) {
             memory =
                     RightSizeLoop.largest(
                             memory,
-                            (long) (GROWTH * expected),
+                            most.memoryMib(),
                             mib -> UseDecisions.grown(state, worker, 0, mib).isPresent());
         }
         int cpu = held.cpuMilli();
@@ -79,7 +82,7 @@ final class WorkerGrowth {
                     (int)
                             RightSizeLoop.largest(
                                     cpu,
-                                    (long) (GROWTH * cpu),
+                                    most.cpuMilli(),
                                     milli ->
                                             UseDecisions.grown(state, worker, (int) milli, mib)
                                                     .isPresent());

@@ -5,6 +5,7 @@ import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.Workload;
 import io.stoker.model.access.IssuerUser;
 import io.stoker.model.files.JobFiles;
+import io.stoker.model.gang.WorkerSize;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.queue.JobQueues;
@@ -91,6 +92,8 @@ public final class ReservedNames {
                 table,
                 Setter.SUBMITTER,
                 Interactive.INPUT,
+                WorkerSize.CEILING,
+                ScriptImage.ONLY,
                 ScheduleSpec.LABEL,
                 Workflow.LABEL,
                 JobFiles.GIT_COMMIT,

@@ -7,6 +7,9 @@ public final class ScriptImage {
     /// What stands before the image there.
     public static final String PREFIX = "job-file=1\nimage=";
 
+    /// The variable of a job whose steps must run in its own image, which the site has accepted.
+    public static final String ONLY = "STOKER_ONLY_IMAGE";
+
     private ScriptImage() {}
 
     /// {@return the `image` of a job with any launcher; empty for none}

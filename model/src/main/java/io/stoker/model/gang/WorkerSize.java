@@ -8,6 +8,10 @@ import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.reason.ReasonText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The part of a worker's request that right-sizing changes. In a recommendation, 0 means not
 /// measured.
@@ -16,6 +20,11 @@ import java.util.List;
 public record WorkerSize(int cpuMilli, long memoryMib, int gpuMilli) {
     /// The label that lists the resources, of [#RESOURCES], that a job lets the cluster size.
     public static final String LABEL = "stoker.io/right-size";
+
+    /// The label with the size that the site has accepted, beyond which nothing grows.
+    public static final String CEILING = "stoker.io/largest-size";
+
+    private static final Pattern STORED = Pattern.compile("(\\d{1,9}) (\\d{1,18}) (\\d{1,3}|1000)");
 
     public static final String CPUS = "cpus";
     public static final String MEMORY = "memory";
@@ -43,6 +52,46 @@ public record WorkerSize(int cpuMilli, long memoryMib, int gpuMilli) {
     public static List<String> optedIn(JobSpec job) {
         String text = job.labels().get(LABEL);
         return text == null || !job.roles().isEmpty() ? List.of() : List.of(text.split(","));
+    }
+
+    /// {@return the job's [#CEILING]}
+    public static Optional<WorkerSize> ceiling(JobSpec job) {
+        Matcher text = STORED.matcher(job.labels().getOrDefault(CEILING, ""));
+        return text.matches()
+                ? Optional.of(
+                        new WorkerSize(
+                                Integer.parseInt(text.group(1)),
+                                Long.parseLong(text.group(2)),
+                                Integer.parseInt(text.group(3))))
+                : Optional.empty();
+    }
+
+    /// {@return the job, which right-sizing raises to at most this size}
+    public JobSpec asCeilingOf(JobSpec job) {
+        var labels = new TreeMap<>(job.labels());
+        labels.put(CEILING, cpuMilli + " " + memoryMib + " " + gpuMilli);
+        return job.withLabels(labels);
+    }
+
+    /// {@return as much of this size as the job may grow to}
+    public WorkerSize allowedFor(JobSpec job) {
+        return ceiling(job).map(most -> min(most.max(of(job)))).orElse(this);
+    }
+
+    /// {@return the smaller amount of each resource}
+    public WorkerSize min(WorkerSize other) {
+        return new WorkerSize(
+                Math.min(cpuMilli, other.cpuMilli),
+                Math.min(memoryMib, other.memoryMib),
+                Math.min(gpuMilli, other.gpuMilli));
+    }
+
+    /// {@return the larger amount of each resource}
+    public WorkerSize max(WorkerSize other) {
+        return new WorkerSize(
+                Math.max(cpuMilli, other.cpuMilli),
+                Math.max(memoryMib, other.memoryMib),
+                Math.max(gpuMilli, other.gpuMilli));
     }
 
     /// {@return the job with workers of this size}

@@ -111,8 +111,23 @@ public final class AdmitCommand implements SiteAdmission {
 
     @Override
     public Accepted confirmed(Command command, List<JobSpec> accepted) {
-        List<Answer> answers = confirm(Question.carried(Question.Action.SUBMIT, command), accepted);
-        return accepted(answers);
+        List<Question> questions = Question.carried(Question.Action.SUBMIT, command);
+        Iterator<Answer> answers = confirm(questions, accepted).iterator();
+        return accepted(questions.stream().map(one -> bounded(one, answers.next())).toList());
+    }
+
+    private Answer bounded(Question question, Answer answer) {
+        JobSpec job =
+                bounds(question)
+                        .submitted(
+                                answer.job(),
+                                one -> FilledValues.filled(shared.whole(), question, one));
+        return new Answer(job, answer.changedKeys(), answer.message());
+    }
+
+    private AcceptedBounds bounds(Question question) {
+        return new AcceptedBounds(
+                shared.whole().views(), job -> ask(List.of(question.about(job))).getFirst().job());
     }
 
     private static Accepted accepted(List<Answer> answers) {
@@ -197,6 +212,7 @@ public final class AdmitCommand implements SiteAdmission {
                 // A job that moves gets the defaults of its new queue.
                 wanted = confirm(List.of(question.about(wanted)), List.of(wanted)).getFirst().job();
             }
+            bounds(question).updated(job, wanted);
             LongFunction<Command> given =
                     wanted.equals(asked)
                             ? commandAt

@@ -68,7 +68,7 @@ final class JobFileEdit {
     }
 
     /// {@return the `--container-image` of a batch script, which is shown as its `image`}
-    private static Optional<String> optionImage(JobSpec job) {
+    static Optional<String> optionImage(JobSpec job) {
         return IMAGE_OPTION
                 .matcher(job.environment().getOrDefault(ContainerOptions.VARIABLE, ""))
                 .results()

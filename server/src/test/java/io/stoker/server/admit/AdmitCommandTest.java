@@ -11,6 +11,8 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Command;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.NoRequeue;
+import io.stoker.model.feature.ScriptImage;
+import io.stoker.model.gang.WorkerSize;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.GuardedController;
@@ -387,7 +389,8 @@ class AdmitCommandTest {
                         .submitted();
 
         assertThat(shell.views().job(id).orElseThrow().spec().environment())
-                .containsEntry("STOKER_CONTAINER", "image=site\nmounts=/a:/b");
+                .containsEntry("STOKER_CONTAINER", "image=site\nmounts=/a:/b")
+                .containsKey(ScriptImage.ONLY);
     }
 
     @Test
@@ -431,5 +434,42 @@ class AdmitCommandTest {
                         () ->
                                 ChangeScope.run(
                                         shell, Optional.empty(), () -> commands.answer(question)));
+    }
+
+    @Test
+    void anElasticJobMustBeAcceptedAtItsMaximum() throws IOException {
+        program("if grep -q '\"workers\":[3-9]'; then %s; fi".formatted(REFUSE));
+
+        assertThat(job("workers: 1, elastic: {min: 1, max: 2}").status()).isEqualTo(201);
+        assertThat(job("workers: 1, elastic: {min: 1, max: 4}").body())
+                .contains("elastic.max: at 4 workers", "not today");
+
+        edits("s/\"workers\":[3-9]/\"workers\":2/");
+        assertThat(job("workers: 1, elastic: {min: 1, max: 4}").body())
+                .contains("elastic.max: at 4 workers, admitCommand changes the size");
+    }
+
+    private JobSpec stored(Got got) {
+        assertThat(got.status()).as(got.body()).isEqualTo(201);
+        return shell.views().job(got.json().at("/metadata/id").asLong()).orElseThrow().spec();
+    }
+
+    @Test
+    void rightSizeGrowsOnlyAsFarAsTheProgramAccepts() throws IOException {
+        String keys =
+                "cpus: 1, rightSize: true, labels: {%s: '99000 0 0'}".formatted(WorkerSize.CEILING);
+        int ofNode = shell.views().nodes().iterator().next().spec().cpuMilli();
+
+        assertThat(WorkerSize.ceiling(stored(job(keys)))).contains(new WorkerSize(ofNode, 0, 0));
+
+        program("if ! grep -q '\"cpus\":1[,}]'; then %s; fi".formatted(REFUSE));
+        assertThat(WorkerSize.ceiling(stored(job(keys)))).contains(new WorkerSize(1_000, 0, 0));
+
+        edits("s/\"cpus\":\\([3-9]\\|[0-9][0-9]\\+\\)/\"cpus\":2/");
+        assertThat(WorkerSize.ceiling(stored(job(keys)))).contains(new WorkerSize(2_000, 0, 0));
+
+        program("if grep -q '\"cpus\":2[,}]'; then %s; fi".formatted(REFUSE));
+        assertThat(server.post(JOBS + "/3/update", "{\"priority\": 1}").body())
+                .contains("rightSize: at the size that the job may grow to");
     }
 }

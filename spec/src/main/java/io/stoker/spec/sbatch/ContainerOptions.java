@@ -127,6 +127,23 @@ public record ContainerOptions(SortedMap<String, String> values) {
                 : line.argv();
     }
 
+    /// Refuses a step outside the image of these options, whose paths are absolute.
+    ///
+    /// @param words from [#stepWords]
+    /// @param directory where the step starts
+    public void requireImageOf(List<String> words, String directory) throws Misuse {
+        ContainerOptions step =
+                decode(words.size() > 2 && words.getFirst().equals(PROGRAM) ? words.get(1) : "")
+                        .resolvedIn(directory);
+        if (!step.text("image").replace("/./", "/").equals(text("image").replace("/./", "/"))) {
+            throw wrong(
+                    "image",
+                    "%s, which admitCommand has accepted (submit another image as a job of its own)"
+                            .formatted(text("image")),
+                    step.text("image"));
+        }
+    }
+
     /// {@return whether there is a container; else the other options have no effect}
     public boolean wanted() {
         return values.containsKey("image") || values.containsKey("name");

@@ -36,7 +36,9 @@ final class RightSizing {
                 .filter(_ -> !WorkerSize.optedIn(job).isEmpty())
                 .map(before ->
                         bounded(views, before.subject(), job)
-                                .next(job, WorkerSize.of(before.spec().template().job())))
+                                .next(job, WorkerSize.of(before.spec().template().job()))
+                                .allowedFor(
+                                        WorkerSize.of(job).applyTo(before.spec().template().job())))
                 .map(size -> spec.withTemplate(spec.template().withJob(size.applyTo(job))))
                 .orElse(spec);
     }
