@@ -339,12 +339,12 @@ class JobUserTest {
         "'#!/bin/sh\\r\\n', 755, ./train.sh, CRLF",
         "set -e\\r\\n, 644, bash train.sh, CRLF",
         "\\357\\273\\277true\\n, 644, sh train.sh, BOM",
-        "true\\n, 644, true && ./train.sh, chmod +x"
+        "'#!/bin/sh\\r\\n', 755, true; ./train.sh, CRLF"
     })
     void namesWhatWindowsDidToAScript(String text, String mode, String command, String cause)
             throws Exception {
         asRoot("printf '%s' >own/train.sh; chmod %s own/train.sh".formatted(text, mode));
-        JobSpec job = in("own", script(command + " || true"));
+        JobSpec job = in("own", script(command));
 
         assertThat(run(job)).contains(cause);
 

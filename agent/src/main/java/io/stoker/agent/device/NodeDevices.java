@@ -11,13 +11,16 @@ import io.stoker.agent.gpu.GpuDevice;
 import io.stoker.agent.gpu.GpuDevice.Vendor;
 import io.stoker.agent.gpu.GpuInventory;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Role;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.Isolation;
 import io.stoker.model.feature.ImexChannel;
+import io.stoker.model.feature.VariablePrefix;
 import io.stoker.model.worker.Order;
+import io.stoker.spec.text.WorkerVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -43,6 +47,15 @@ public final class NodeDevices {
             super(
                     "IMEX channel %d is used by another job in this NVLink domain; the next attempt gets another channel"
                             .formatted(channel));
+        }
+    }
+
+    /// A variable of the job names a GPU that its worker lacks.
+    public static final class NoSuchGpu extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoSuchGpu(IllegalArgumentException why) {
+            super(why.getMessage(), why);
         }
     }
 
@@ -158,13 +171,30 @@ public final class NodeDevices {
             named.put(MpsDaemons.VARIABLE, variables.get("STOKER_TMPDIR") + "/mps");
         }
         named.keySet().removeAll(order.spec().environment().keySet());
+        named.putAll(selected(worker, order.spec(), variables));
         variables.putAll(named);
-        variables.computeIfPresent(WorkerGpus.CUDA, (_, list) -> worker.translated(list));
         if (worker.lacksPeers()) {
             directory.explain(
                     "NCCL_P2P_DISABLE=1: this node cannot open its peers' GPUs to this worker; for full speed, use one worker on each node");
         }
         return worker;
+    }
+
+    private static Map<String, String> selected(
+            WorkerGpus worker, JobSpec job, Map<String, String> variables) throws NoSuchGpu {
+        Map<String, String> given = new TreeMap<>();
+        try {
+            for (String name : WorkerVariables.OF_GPUS) {
+                if ((job.environment().containsKey(name)
+                                || job.environment().containsKey(JobSpec.SECRET + name))
+                        && variables.get(name) instanceof String value) {
+                    given.put(name, VariablePrefix.replaced("env." + name, value, variables));
+                }
+            }
+            return given.isEmpty() ? given : worker.selected(given);
+        } catch (IllegalArgumentException other) {
+            throw new NoSuchGpu(other);
+        }
     }
 
     private Scope scope(Order.StartWorker order, GpuFiles gpus, long others) {

@@ -3,7 +3,9 @@ package io.stoker.agent.device;
 import io.stoker.agent.gpu.GpuDevice;
 import io.stoker.agent.gpu.GpuDevice.Vendor;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.spec.text.WorkerVariables;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,18 +99,29 @@ public final class WorkerGpus {
         return all;
     }
 
-    /// {@return a job's own `CUDA_VISIBLE_DEVICES`, whose indexes count the worker's GPUs and not
-    /// its peers'}
-    String translated(String list) {
-        List<GpuDevice> own = own();
-        if (scope != Scope.JOB || gpus.has(Vendor.AMD) || !list.matches("[\\d,]{1,256}")) {
-            return list;
+    /// {@return the variables for the GPUs that a job's own values select among the worker's}
+    ///
+    /// @param given by the names in [WorkerVariables#OF_GPUS]
+    /// @throws IllegalArgumentException when one names a GPU that the worker lacks
+    Map<String, String> selected(Map<String, String> given) {
+        Map<String, String> all = variables();
+        all.putIfAbsent(
+                CUDA,
+                BitSet.valueOf(new long[] {holds.gpuMask()}).stream()
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(",")));
+        for (String name : WorkerVariables.OF_GPUS) {
+            if (given.get(name) instanceof String value && all.containsKey(name)) {
+                List<String> held =
+                        Stream.of(all.getOrDefault(CUDA, "").split(","))
+                                .filter(one -> !one.isEmpty())
+                                .toList();
+                List<Integer> indexes = WorkerVariables.selectedGpus(name, value, held.size());
+                all.putAll(narrowed(all, indexes.stream().map(held::get).toList()));
+            }
         }
-        // CUDA too stops at the first index that it lacks.
-        return Stream.of(list.split(","))
-                .takeWhile(one -> one.matches("\\d{1,2}") && Integer.parseInt(one) < own.size())
-                .map(one -> id(own.get(Integer.parseInt(one))))
-                .collect(Collectors.joining(","));
+        all.keySet().retainAll(WorkerVariables.OF_GPUS);
+        return all;
     }
 
     private String id(GpuDevice gpu) {

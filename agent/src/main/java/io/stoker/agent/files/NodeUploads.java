@@ -2,6 +2,7 @@ package io.stoker.agent.files;
 
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.WindowsScripts;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
@@ -15,6 +16,8 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,8 +167,15 @@ public final class NodeUploads {
         if (user.isPresent()) {
             user.get().take(directory, List.of());
         }
+        List<Path> scripts = new ArrayList<>();
+        BiFunction<Path, byte[], byte[]> converting =
+                (file, content) -> {
+                    Optional<byte[]> clean = WindowsScripts.converted(file.toString(), content);
+                    clean.ifPresent(_ -> scripts.add(directory.work().relativize(file)));
+                    return clean.orElse(content);
+                };
         try (InputStream archive = observed(store.open(key.get()), progress)) {
-            new ArchiveReader(archive, new UserRights(user)).unpack(directory.work());
+            new ArchiveReader(archive, new UserRights(user), converting).unpack(directory.work());
         } catch (IOException failed) {
             // A damaged copy has been deleted, and is fetched again. That and a full disk are the
             // node's faults; a malformed upload would fail on every node.
@@ -173,6 +184,15 @@ public final class NodeUploads {
                 throw failed;
             }
             throw Program.NotRunnable.onAnyNode(126, "upload: " + ArchiveReader.describe(failed));
+        }
+        if (!scripts.isEmpty()) {
+            directory.explain(
+                    "upload: scripts with CRLF or a byte order mark were converted for Linux: %s%s"
+                            .formatted(
+                                    scripts.getFirst(),
+                                    scripts.size() > 1
+                                            ? " and %d more".formatted(scripts.size() - 1)
+                                            : ""));
         }
     }
 

@@ -38,7 +38,8 @@ import java.util.function.Supplier;
 /// `PET_*` for `torchrun`, and its GPUs. Of the agent's own environment only what programs need to
 /// find themselves passes through, so no secret of the agent reaches a job.
 ///
-/// The job's own variables win over everything but `STOKER_*`.
+/// The job's own variables win over everything but `STOKER_*`; `NodeDevices` reads those that
+/// select GPUs.
 ///
 /// @param nodeName this node
 /// @param address where other nodes reach it

@@ -11,8 +11,8 @@ import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.PrivateText;
 import io.stoker.agent.sandbox.Program;
-import io.stoker.agent.sandbox.ScriptWarnings;
 import io.stoker.agent.sandbox.Secrets;
+import io.stoker.agent.sandbox.WindowsScripts;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.setup.UnusableKey;
@@ -71,7 +71,7 @@ final class ProgramSteps {
         }
     }
 
-    /// Writes a job's shell text or batch script, and warns of scripts that were saved on Windows.
+    /// Writes a job's shell text or batch script, and refuses a script that was saved on Windows.
     record Scripts(Enclosure enclosure) implements LaunchStep {
         @Override
         public String name() {
@@ -79,7 +79,7 @@ final class ProgramSteps {
         }
 
         @Override
-        public void setUp(Launch launch) throws IOException {
+        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
             WorkerDirectory directory = launch.directory;
             launch.waitsFor(launch.work);
             Path text = directory.path().resolve(PrivateText.FILE);
@@ -114,7 +114,7 @@ final class ProgramSteps {
             if (launch.unpacked) {
                 WrittenFiles.begin(directory);
             }
-            new ScriptWarnings(directory, enclosure, launch.user).write(launch.job(), launch.work);
+            WindowsScripts.requireNone(launch.job(), launch.work, enclosure, launch.user);
         }
     }
 

@@ -26,7 +26,11 @@ final class ResourceSteps {
 
         @Override
         public void setUp(Launch launch) throws IOException, Program.NotRunnable {
-            launch.gpus = devices.prepare(launch.key, launch.order, launch.variables);
+            try {
+                launch.gpus = devices.prepare(launch.key, launch.order, launch.variables);
+            } catch (NodeDevices.NoSuchGpu ofJob) {
+                throw Program.NotRunnable.onAnyNode(126, String.valueOf(ofJob.getMessage()));
+            }
         }
 
         @Override

@@ -57,13 +57,19 @@ if [ -n "$_strict" ]; then
 '$_start'
 _stoker_failed() {
   [[ $- = *e* && $BASH_SUBSHELL = 0 ]] || return 0
-  local _lines _where="line $2" _command=$BASH_COMMAND
+  local _lines _word _first _where="line $2" _command=$BASH_COMMAND
   if [[ -f ${BASH_SOURCE[1]-} && ${BASH_SOURCE[1]} != "$BASH_SOURCE" ]]; then
     _where+=" of ${BASH_SOURCE[1]}"
   else
     mapfile -t _lines <<<"$_stoker_text" && _command=${_lines[$2 - 1]-$_command}
   fi
   builtin printf "stoker: %s failed with exit code %s: %.200s\n" "$_where" "$1" "${_command#"${_command%%[![:space:]]*}"}" >&2
+  IFS=" ;\"" builtin read -ra _lines <<<"$_command ${BASH_SOURCE[1]-}"
+  for _word in "${_lines[@]}"; do
+    [[ -f $_word && -r $_word ]] && LC_ALL=C IFS= builtin read -rn 256 _first <"$_word" || continue
+    [[ $_word = *.sh || $_first = *"#!"* ]] && [[ $_first = *$'\''\r'\'' || $_first = $'\''\357\273\277'\''* ]] &&
+      builtin printf "stoker: %s has Windows line endings (CRLF) or a byte order mark (BOM); dos2unix converts it\n" "$_word" >&2
+  done
 }
 set -E; trap "_stoker_failed \$? \$LINENO || :" ERR'
 # After an error in arithmetic bash drops the current command and goes on, so the whole text is one command: unless

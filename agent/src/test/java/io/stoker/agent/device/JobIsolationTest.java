@@ -171,7 +171,7 @@ class JobIsolationTest {
 
     @Test
     void indexesInAJobsOwnVariableStillCountTheWorkersGpus() throws IOException {
-        JobSpec job = JOB.withEnvironment(new TreeMap<>(Map.of(WorkerGpus.CUDA, "1,0,2")));
+        JobSpec job = JOB.withEnvironment(new TreeMap<>(Map.of(WorkerGpus.CUDA, "1,0")));
         assertThat(node.start(order(1, 1, 2, 0b1100).withSpec(job)).variables())
                 .containsEntry(WorkerGpus.CUDA, "GPU-3,GPU-2");
     }

@@ -103,13 +103,12 @@ class AnswersIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"--wait", "--follow"})
-    void makesAScheduleAndWarnsThatThereIsNothingToWaitFor(String flag) throws IOException {
+    void refusesToWaitForASchedule(String flag) throws IOException {
         Shell.Ran ran = submit("{name: daily, schedule: '0 3 * * *', run: 'true'}", flag);
 
-        assertThat(ran.code()).as(ran.err()).isZero();
-        assertThat(ran.out()).startsWith("Scheduled daily.");
-        assertThat(ran.err()).contains("warning: ", "nothing to wait for");
-        assertThat(run("schedule delete daily").code()).isZero();
+        assertThat(ran.code()).as(ran.err()).isEqualTo(2);
+        assertThat(ran.err()).contains("nothing to wait for");
+        assertThat(run("schedule delete daily").code()).isNotZero();
     }
 
     @Test
@@ -416,7 +415,7 @@ class AnswersIT {
         Files.writeString(folder.resolve(".env"), "CUDA_VISIBLE_DEVICES=3\n");
 
         assertThat(submit("run: ls", "--env-file .env").err())
-                .contains("warning: env: CUDA_VISIBLE_DEVICES replaces");
+                .contains("error: ", "CUDA_VISIBLE_DEVICES counts the worker's own GPUs");
         for (String line :
                 List.of(
                         "submit --gpus 1 python3 train.py",

@@ -110,15 +110,14 @@ class PortableClientIT {
     }
 
     @Test
-    void aScriptFromWindowsRunsOrTheLogSaysWhyNot() throws IOException {
+    void aScriptFromWindowsRuns() throws IOException {
         use(WINDOWS);
         write("train.sh", "#!/bin/sh\nprintf %s \"$1\"\n");
         write("crlf.sh", "cd .\r\n");
 
         assertThat(run("run", "--upload", ".", "--", ".\\train.sh", "a\\b").out())
                 .startsWith("a\\b");
-        assertThat(shell.run("run", "--upload", ".", "--", "bash", "crlf.sh").toString())
-                .contains("CRLF");
+        assertThat(run("run", "--upload", ".", "--", "bash", "crlf.sh").err()).contains("CRLF");
         assertThat(shell.run("submit", "a?.yaml").err()).contains("expected a path");
     }
 

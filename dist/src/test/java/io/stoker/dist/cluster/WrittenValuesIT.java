@@ -3,7 +3,9 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +23,9 @@ class WrittenValuesIT {
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        cluster = LiveProcess.start("up", folder, "--data-dir", "" + folder.resolve("data"));
+        cluster =
+                LiveProcess.start(
+                        "up", folder, "--data-dir", "" + folder.resolve("data"), "--gpus", "3");
     }
 
     @AfterAll
@@ -145,5 +149,80 @@ class WrittenValuesIT {
     void workersNeverShareOneRank() throws IOException {
         assertThat(follow("run: 'true'\nworkers: 2\nenv: {RANK: 0}").err())
                 .contains("RANK would be the same");
+    }
+
+    @Test
+    void aJobsOwnListOfGpusCountsThoseOfItsWorker() throws IOException {
+        Shell shell = cluster.shell();
+        String first =
+                submit("first.yaml", "{gpus: 1, run: sleep 600}", "--parsable").out().strip();
+        TestWaits.await().until(() -> shell.run("job", first).out().contains("RUNNING"));
+        String job = "gpus: 2\nrun: echo \"sees $CUDA_VISIBLE_DEVICES\"\n";
+        String both = follow(job).out().replaceAll("(?s).*sees (\\S*).*", "$1");
+        shell.typing("2").run("secret", "set", "GPU");
+
+        Shell.Ran own = follow(job + "env: {CUDA_VISIBLE_DEVICES: '1,0'}");
+        Shell.Ran other = follow(job + "secrets: {CUDA_VISIBLE_DEVICES: GPU}");
+        shell.run("cancel", first);
+
+        assertThat(own.out()).as(own.err()).contains("sees " + new StringBuilder(both).reverse());
+        assertThat(other.code()).isNotZero();
+        assertThat(other.out() + other.err()).contains("expected indexes below 2, found 2");
+    }
+
+    @Test
+    void anUpdateGivesNoJobAVariableThatItsSubmissionCouldNot() throws IOException {
+        String id =
+                submit(
+                                "held.yaml",
+                                "{held: true, run: work, env: {MASTER_ADDR: localhost}}",
+                                "--parsable")
+                        .out()
+                        .strip();
+
+        assertThat(
+                        cluster.shell()
+                                .run(
+                                        "compat",
+                                        "slurm",
+                                        "--",
+                                        "scontrol",
+                                        "update",
+                                        "JobId=" + id,
+                                        "NumNodes=2")
+                                .err())
+                .contains("MASTER_ADDR is the node that the first worker gets");
+    }
+
+    @Test
+    void aScriptFromWindowsIsConvertedInAnUploadAndNamedOnANode() throws IOException {
+        Path code = Files.createDirectory(folder.resolve("windows"));
+        String script = "name=clean\r\necho \"$name$0\"\r\n";
+        Files.writeString(code.resolve("crlf.sh"), script);
+        Files.writeString(code.resolve("bom.sh"), "\uFEFF" + script.replace("\r", ""));
+        Files.writeString(code.resolve("wide.sh"), script, StandardCharsets.UTF_16);
+        Files.writeString(code.resolve("train"), "#!/bin/sh\r\n" + script)
+                .toFile()
+                .setExecutable(true);
+        Files.writeString(code.resolve("table.csv"), "a\r\n");
+
+        Shell.Ran uploaded =
+                follow(
+                        "upload: windows\nrun: for one in *.sh ./train; do sh $one; done; echo $(wc -c <table.csv) bytes");
+
+        assertThat(uploaded.out())
+                .as(uploaded.err())
+                .contains(
+                        "cleanbom.sh\ncleancrlf.sh\ncleanwide.sh\nclean./train\n3 bytes",
+                        "and 3 more");
+        for (String run :
+                List.of("bash crlf.sh", "[sh, -e, bom.sh]", "./train", "true; ./train --fast")) {
+            Shell.Ran ran = follow("workdir: windows\nrun: " + run);
+
+            assertThat(ran.code()).as(run).isNotZero();
+            assertThat(ran.out() + ran.err()).as(run).contains("has Windows line endings (CRLF)");
+        }
+        assertThat(follow("workdir: windows\nrun: wc crlf.sh").code()).isZero();
+        assertThat(follow("run: \"cd .\\r\\nls\"").err()).contains("run: expected text with LF");
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,6 +26,18 @@ public final class ShellTexts {
     public static boolean anyWithoutInterpreter(JobSpec job) {
         return Stream.concat(run(job.workload()).stream(), SetupCommand.of(job).stream())
                 .anyMatch(text -> !text.startsWith("#!"));
+    }
+
+    /// {@return the key whose text has a byte order mark, or a first line that ends in CRLF}
+    public static Optional<String> fromWindows(JobSpec job) {
+        Predicate<String> marked =
+                text ->
+                        text.startsWith("\uFEFF")
+                                || text.startsWith("\r\n", text.indexOf('\n') - 1);
+        return run(job.workload())
+                .filter(marked)
+                .map(_ -> "run")
+                .or(() -> SetupCommand.of(job).filter(marked).map(_ -> "setup"));
     }
 
     /// {@return the index of the text in the command of a job with `map`; none for a `run` list}

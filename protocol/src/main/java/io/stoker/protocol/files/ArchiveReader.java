@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 
 /// Unpacks what an [ArchiveWriter] wrote, and does not trust it: an entry is made only in a folder
 /// that the same stream has named, and links are made last, so nothing is written through one.
@@ -37,6 +39,7 @@ public final class ArchiveReader {
 
     private final DataInputStream in;
     private final FileRights rights;
+    private final BiFunction<Path, byte[], byte[]> smallFiles;
     private final LocalNames localNames = new LocalNames();
     private final List<String> notes = new ArrayList<>();
 
@@ -55,8 +58,15 @@ public final class ArchiveReader {
     public record Totals(int files, long bytes, List<String> notes) {}
 
     public ArchiveReader(InputStream in, FileRights rights) {
+        this(in, rights, (_, content) -> content);
+    }
+
+    /// @param smallFiles gives what to write for a file of up to 256 KiB
+    public ArchiveReader(
+            InputStream in, FileRights rights, BiFunction<Path, byte[], byte[]> smallFiles) {
         this.in = new DataInputStream(in);
         this.rights = rights;
+        this.smallFiles = smallFiles;
     }
 
     /// Makes `target` the stream's file or folder. Files that are there already are replaced.
@@ -172,7 +182,11 @@ public final class ArchiveReader {
             for (long left = size; left > 0; left -= buffer.length) {
                 int count = (int) Math.min(left, buffer.length);
                 in.readFully(buffer, 0, count);
-                out.write(buffer, 0, count);
+                if (count == size) {
+                    out.write(smallFiles.apply(place, Arrays.copyOf(buffer, count)));
+                } else {
+                    out.write(buffer, 0, count);
+                }
             }
             rights.run(() -> Files.move(part, place, StandardCopyOption.ATOMIC_MOVE));
         } catch (IOException failed) {

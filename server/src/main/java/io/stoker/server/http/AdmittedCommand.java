@@ -2,7 +2,6 @@ package io.stoker.server.http;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.JobSpec;
-import io.stoker.model.LaunchRules;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.command.CarriedJobs;
@@ -10,7 +9,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ReservedNames;
-import io.stoker.model.feature.VariablePrefix;
+import io.stoker.model.feature.ShellTexts;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.server.port.Controller;
@@ -18,6 +17,7 @@ import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.secret.PrivateNames;
 import io.stoker.server.secret.VariableCipher;
 import io.stoker.spec.text.BashVariables;
+import io.stoker.spec.text.WorkerVariables;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// A command whose jobs have passed the checks that need this controller's settings or history.
@@ -45,15 +44,10 @@ public final class AdmittedCommand {
                     AdmittedCommand::reservedNames,
                     AdmittedCommand::missingSecrets,
                     AdmittedCommand::shellText,
-                    AdmittedCommand::replacedVariables,
+                    AdmittedCommand::variables,
                     AdmittedCommand::queues,
                     AdmittedCommand::oldDependencies,
                     AdmittedCommand::privateVariables);
-    private static final List<String> GPU_VARIABLES =
-            List.of("CUDA_VISIBLE_DEVICES", "ROCR_VISIBLE_DEVICES");
-    private static final List<String> GANG_VARIABLES =
-            List.of("RANK", "LOCAL_RANK", "NODE_RANK", "WORLD_SIZE", "MASTER_ADDR");
-
     private static final int MAX_WARNINGS = 20;
 
     /// A key that expires within this time does not spare a job the site's program.
@@ -64,7 +58,7 @@ public final class AdmittedCommand {
     private final boolean service;
     private final boolean sbatch;
     private final PrivateVariables earlier;
-    private final boolean refusesWebhooks;
+
     private final List<JobSpec> jobs = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -91,8 +85,7 @@ public final class AdmittedCommand {
                                 .map(known -> known.spec().template().job().privateVariables())
                                 .orElse(PrivateVariables.NONE)
                         : PrivateVariables.NONE;
-        // These two were always accepted with any webhook, which delivery checks again.
-        this.refusesWebhooks = !sbatch && !service;
+
         check(CarriedJobs.of(command));
     }
 
@@ -208,17 +201,30 @@ public final class AdmittedCommand {
         return new Command.SubmitJob(at, job, Optional.empty());
     }
 
+    private static void refuse(Optional<String> why) {
+        if (why.isPresent()) {
+            throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, why.get()));
+        }
+    }
+
+    /// Refuses an update that gives a job variables with which it could not be submitted.
+    static void requireVariables(JobSpec before, JobSpec after) {
+        if (variablesRefusal(before).isEmpty()) {
+            refuse(variablesRefusal(after));
+        }
+    }
+
+    private static Optional<String> variablesRefusal(JobSpec job) {
+        return BashVariables.refusal(job).or(() -> WorkerVariables.refusal(job));
+    }
+
     private JobSpec webhook(JobSpec job) {
-        Optional<String> refusal =
+        refuse(
                 Notification.of(job.environment())
                         .map(Notification::webhook)
                         .filter(url -> !url.isEmpty())
                         .flatMap(controller.notifyRules()::refuses)
-                        .map(why -> "notify.webhook: " + why);
-        if (refusal.isPresent() && refusesWebhooks) {
-            throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, refusal.get()));
-        }
-        refusal.ifPresent(warnings::add);
+                        .map(why -> "notify.webhook: " + why));
         return job;
     }
 
@@ -280,36 +286,17 @@ public final class AdmittedCommand {
         return job;
     }
 
-    private JobSpec replacedVariables(JobSpec job) {
-        Predicate<String> fixed =
-                name ->
-                        job.environment().get(name) instanceof String value
-                                && VariablePrefix.of(value).isEmpty();
-        if (job.workers() > 1
-                && job.launch().launcher() != LaunchRules.Launcher.BATCH
-                && fixed.test("RANK")) {
-            throw new ProblemException(
-                    Problem.of(
-                            ProblemCode.INVALID_FIELD,
-                            "env: RANK would be the same in all %d workers; remove it from the job's variables"
-                                    .formatted(job.workers())));
-        }
-        Stream.concat(
-                        GPU_VARIABLES.stream(),
-                        job.workers() > 1 ? GANG_VARIABLES.stream() : Stream.empty())
-                .filter(fixed)
-                .forEach(name ->
-                        notes.add(
-                                "env: %s replaces the value that Stoker sets for each worker; remove it from the job's variables"
-                                        .formatted(name)));
+    private JobSpec variables(JobSpec job) {
+        refuse(variablesRefusal(job));
         return job;
     }
 
     private JobSpec shellText(JobSpec job) {
-        Optional<String> refusal = BashVariables.refusal(job);
-        if (refusal.isPresent()) {
-            throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, refusal.get()));
-        }
+        refuse(
+                ShellTexts.fromWindows(job)
+                        .map(key ->
+                                key
+                                        + ": expected text with LF, found Windows line endings (CRLF) or a byte order mark (BOM); convert it with `dos2unix`"));
         return job;
     }
 

@@ -148,6 +148,11 @@ public record QueueChoice(Views views, Consumer<String> warn) {
     /// @param changes may name another account or QOS; the update's queue is the partition
     public LongFunction<Command> update(
             JobSpec job, Command.UpdateJob update, SortedMap<String, String> changes) {
+        try {
+            AdmittedCommand.requireVariables(job, JobChanges.apply(job, changes));
+        } catch (IllegalArgumentException unfit) {
+            // The journal refuses a change that does not fit the job.
+        }
         var all = new TreeMap<>(changes);
         boolean moves =
                 update.queue().isPresent()

@@ -224,5 +224,9 @@ class NotifyTest {
                         "{\"run\":\"true\",\"notify\":{\"webhook\":\"%s\"}}".formatted(url));
         assertThat(got.body().contains("notifyHosts")).isEqualTo(!allowed);
         assertThat(got.status()).isEqualTo(allowed ? 200 : 422);
+        String service =
+                "{\"kind\":\"Service\",\"name\":\"s\",\"run\":\"true\",\"notify\":{\"webhook\":\"%s\"}}";
+        assertThat(server.post("/api/v1/jobs?dryRun=true", service.formatted(url)).status())
+                .isEqualTo(allowed ? 200 : 422);
     }
 }

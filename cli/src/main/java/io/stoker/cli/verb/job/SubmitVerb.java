@@ -97,6 +97,20 @@ public final class SubmitVerb extends NamedVerb {
         ClusterOption.declareTimeout(spec, "any");
     }
 
+    private static boolean waits(Arguments arguments, JobRequest request) {
+        boolean waits = arguments.has("-f") || arguments.has("-W");
+        // Most jobs are spared the reading of their YAML.
+        if (waits && request.body().contains("schedule")) {
+            Json job = new SubmittedFile(request.origin(), request.body()).json();
+            if (!job.at("schedule").equals(Json.NULL)
+                    || !job.at("spec.schedule").equals(Json.NULL)) {
+                throw CliFailure.usage(
+                        "--wait, --follow: expected a job or workflow, found a schedule, which has nothing to wait for; leave the option out");
+            }
+        }
+        return waits;
+    }
+
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         JobRequest request = request(arguments, session);
@@ -104,7 +118,7 @@ public final class SubmitVerb extends NamedVerb {
             return ScriptNotes.explain(request, session);
         }
         OutputFormat format = Listing.format(arguments);
-        boolean waits = arguments.has("-f") || arguments.has("-W");
+        boolean waits = waits(arguments, request);
         Manner manner = request.script().map(SlurmScript.Job::manner).orElse(Manner.USUAL);
         request.script().ifPresent(script -> ScriptNotes.tell(script, request.origin(), session));
         Destination target =
@@ -118,11 +132,6 @@ public final class SubmitVerb extends NamedVerb {
         Reply<? extends Record> reply = request.submit(target, dry, key, session);
         if (reply.value() instanceof Schedule schedule) {
             printSchedule(arguments, session, schedule, reply);
-            if (waits) {
-                session.out().flush();
-                session.say(
-                        "warning: --wait, --follow: a schedule has no job yet, so there is nothing to wait for");
-            }
             return ExitCode.OK;
         }
         if (reply.value() instanceof InferenceService service) {
