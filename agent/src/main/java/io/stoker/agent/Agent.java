@@ -12,8 +12,6 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
-import io.stoker.agent.files.InputCopies;
-import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.logs.LogKeeper;
@@ -26,6 +24,9 @@ import io.stoker.agent.notify.Voices;
 import io.stoker.agent.os.TaskQueue;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
+import io.stoker.agent.result.InputCopies;
+import io.stoker.agent.result.OutputWatch;
+import io.stoker.agent.result.ResultDesk;
 import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.sandbox.JobUsers;
 import io.stoker.agent.slurm.SlurmDesk;
@@ -89,6 +90,7 @@ public final class Agent implements AutoCloseable {
     private final LogKeeper logs;
     private final SideRequests requests;
     private final OldFiles oldFiles;
+    private final OutputWatch outputs;
     private final ForeignFiles foreignFiles;
     private final LeaseShell lease;
     private final ImagePulls pulls;
@@ -159,7 +161,8 @@ public final class Agent implements AutoCloseable {
         this.tunnels =
                 new TunnelDesk(
                         processes.access(),
-                        use.meters(),
+ new ResultDesk(processes.inputs().results()),
+ use.meters(),
                         timer,
                         key ->
                                 tell(
@@ -188,7 +191,7 @@ public final class Agent implements AutoCloseable {
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
         journal.ends().keySet().forEach(known::ended);
 
-        var copies = new InputCopies(directories, config.outputs());
+        var copies = new InputCopies(directories, config.outputs(), running);
         var retention = new Retention(directories.workers(), config.logs());
         var caches = new NodeCaches(retention, processes, config.outputs(), running);
         this.oldFiles =
@@ -215,7 +218,8 @@ public final class Agent implements AutoCloseable {
                                 this::serve,
                                 this::stream,
                                 this::received));
-        connectInputs(config, copies);
+        processes.inputs().connect(copies, link.uploads());
+        this.outputs = new OutputWatch(directories.workers(), running, this::say);
         this.launches =
                 new Launches(
                         vitals,
@@ -277,15 +281,6 @@ public final class Agent implements AutoCloseable {
         var room = new RoomCheck(directory.path(), running, oldFiles::ask, vitals::deletedEarly);
         Periodic.schedule(pruner, room::look, 1, 1, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
-    }
-
-    private void connectInputs(AgentConfig config, InputCopies copies) {
-        boolean shared = !config.outputs().folder().isEmpty();
-        processes
-                .inputs()
-                .connect(
-                        new NodeInputs.Connection(
-                                config.nodeName(), shared, copies, link.uploads(), oldFiles::ask));
     }
 
     /// Starts an agent. It looks for its leader by itself, for as long as it takes.
@@ -358,7 +353,10 @@ public final class Agent implements AutoCloseable {
         switch (action) {
             case AgentAction.RememberStart start -> running.add(start.key());
             case AgentAction.RememberExit end -> known.ended(end.key());
-            case AgentAction.RememberCheckpoint one -> keep(one.key(), one.checkpoint());
+            case AgentAction.RememberCheckpoint one -> {
+                outputs.saved(one.key());
+                keep(one.key(), one.checkpoint());
+            }
             case AgentAction.RememberFiles(var files) -> known.forget(files.fork());
             default -> {}
         }
@@ -481,6 +479,7 @@ public final class Agent implements AutoCloseable {
         inside.close();
         slurm.close();
         tunnels.close();
+        outputs.close();
         pulls.close();
         processes.close();
         voices.close();

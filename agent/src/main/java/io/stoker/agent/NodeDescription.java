@@ -8,12 +8,16 @@ import io.stoker.agent.machine.Baseline;
 import io.stoker.agent.machine.Capacity;
 import io.stoker.agent.machine.PciGpu;
 import io.stoker.agent.machine.RdmaPorts;
+import io.stoker.agent.result.SharedDisk;
 import io.stoker.model.capacity.GpuSpec;
 import io.stoker.model.capacity.Isolation;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.health.Finding;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.result.Place;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +66,7 @@ final class NodeDescription {
                         config.block(),
                         config.rack(),
                         config.leaseMillis(),
-                        config.labels(),
+                        withDisk(config),
                         config.row(),
                         List.of(),
                         config.networkMbps(),
@@ -123,7 +127,7 @@ final class NodeDescription {
     }
 
     private SortedMap<String, String> labels(GpuWatch.Sample sample) {
-        SortedMap<String, String> labels = new TreeMap<>(config.labels());
+        SortedMap<String, String> labels = new TreeMap<>(fixed.labels());
         labels.putIfAbsent("limits", inForce.limits().words().replace(' ', ','));
         if (!inventory.nvlinkDomain().isEmpty()) {
             labels.putIfAbsent(NodeHardware.NVLINK_DOMAIN, inventory.nvlinkDomain());
@@ -149,6 +153,20 @@ final class NodeDescription {
         if (numa.size() > 1) {
             labels.putIfAbsent(
                     NodeHardware.GPU_NUMA, NodeHardware.numaLabel(List.copyOf(numa.values())));
+        }
+        return labels;
+    }
+
+    private static SortedMap<String, String> withDisk(AgentConfig config) {
+        SortedMap<String, String> labels = new TreeMap<>(config.labels());
+        labels.remove(Place.LABEL);
+        if (!config.outputs().folder().isEmpty()) {
+            try {
+                labels.put(Place.LABEL, SharedDisk.id(Path.of(config.outputs().folder())));
+            } catch (IOException failed) {
+                throw new UncheckedIOException(
+                        "nodeOutputs: expected a folder that the agent can write to, found " + failed, failed);
+            }
         }
         return labels;
     }

@@ -1,9 +1,9 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.files.InputCopies;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.process.WarmSpares;
+import io.stoker.agent.result.InputCopies;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.EndedFolders;
 import io.stoker.agent.workdir.Retention;
@@ -11,10 +11,13 @@ import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.JobFolders;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +37,10 @@ record OldFiles(
     void ask() {
         JobFolders.Builder question = JobFolders.newBuilder();
         try {
-            Set<Long> jobs = new TreeSet<>(folders.jobs());
-            jobs.addAll(inputs.jobs());
-            question.addAllJobIds(jobs);
+            question.addAllJobIds(folders.jobs());
+            if (!folders.directories().sharesOutputs()) {
+                question.setResults(JobFolders.ResultIds.newBuilder().addAllJobIds(withOutputs()));
+            }
         } catch (IOException | RuntimeException unreadable) {
             // The timer drops a task that throws.
             LOG.warn("the folders of jobs could not be listed: {}", unreadable.toString());
@@ -44,10 +48,21 @@ record OldFiles(
         controller.accept(FromAgent.newBuilder().setJobFolders(question).build());
     }
 
+    /// The leader looks for the results that it expects here and that this list lacks.
+    private List<Long> withOutputs() throws IOException {
+        try (Stream<Path> entries = Files.list(folders.directories().outputs())) {
+            return entries.map(entry -> entry.getFileName().toString().replaceFirst("\\..*", ""))
+                    .filter(name -> name.matches("\\d{1,18}"))
+                    .map(Long::valueOf)
+                    .distinct()
+                    .toList();
+        }
+    }
+
     void prune(EndedJobs ended) {
         long own = System.currentTimeMillis();
         long now = ended.getNowMillis() > 0 ? Math.min(own, ended.getNowMillis()) : own;
-        attempt("inputs", () -> inputs.prune(ended.getJobsList()));
+        attempt("inputs", () -> inputs.prune(now));
         attempt(
                 "setup",
                 () -> {

@@ -21,6 +21,7 @@ import io.stoker.model.identity.Timeline.Fork;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.result.ResultStart;
 import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import io.stoker.protocol.CheckpointCodec;
@@ -131,6 +132,7 @@ final class Wire {
                                     .setRank(exited.key().rank())
                                     .setCode(exited.exit().code())
                                     .setRefused(exited.exit().refused())
+                                    .setWroteNothing(processes.wroteNothing(exited.key()))
                                     .setMemoryKill(exited.exit().memoryKill())
                                     .setCause(exited.exit().cause().name())
                                     .setMessage(exited.exit().message())
@@ -441,7 +443,8 @@ final class Wire {
                 Math.max(0, recovery.getSaveMillis()),
                 Math.max(0, recovery.getFailureMillis()),
                 recovery.getSubmittedAt(),
-                recovery.getDiscardedEpoch());
+                recovery.getDiscardedEpoch(),
+                new ResultStart(Math.max(1, recovery.getRun()), recovery.getHasEarlierFiles(), recovery.getEmptyInputsList()));
     }
 
     private static AgentInput saving(AskToSave ask) throws MalformedException {

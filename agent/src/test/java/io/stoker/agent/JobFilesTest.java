@@ -46,14 +46,10 @@ class JobFilesTest {
     }
 
     @Test
-    void aJobReadsWhatTheOneBeforeItLeft() {
-        run(1, script("echo 42 > $STOKER_OUTPUT_DIR/answer"));
-
-        run(2, script("cat $STOKER_INPUT_DIR/answer").withInputs(List.of(1L, 99L)));
-
-        assertThat(controller.log(2, 1, 0))
-                .contains("the outputs of job 99 are not available")
-                .endsWith("42\n");
+    void anExitSaysWhetherTheJobHasFiles() {
+        assertThat(run(1, script("echo 42 > $STOKER_OUTPUT_DIR/answer")).getWroteNothing()).isFalse();
+        assertThat(run(2, script("echo 42 > beside")).getWroteNothing()).isFalse();
+        assertThat(run(3, script("mkdir -p empty .cache; touch .cache/x $TMPDIR/y")).getWroteNothing()).isTrue();
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.stoker.api.job.JobProfile;
 import io.stoker.api.job.JobUpdate;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.NodeSelectorRequest;
+import io.stoker.api.job.ResultStatus;
 import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
@@ -27,6 +28,7 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.edge.Frames;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -196,6 +198,11 @@ public final class Jobs extends Resources<Job> {
     /// {@return where a worker's outputs lie}
     public Reply<JobOutputs> outputs(String id, Query query) {
         return collection().at(id).at("outputs").with(query).get(JobOutputs.class);
+    }
+
+    /// Gives up the parts of an ended job's result that cannot be read.
+    public Reply<ResultStatus> acceptPartial(String id) {
+        return collection().at(id).at("outputs").at("accept-partial").send("POST", Map.of(), ResultStatus.class);
     }
 
     /// Deletes an ended job's outputs on all its nodes, and returns where its first worker's lay.

@@ -67,7 +67,7 @@ class LateExitTest {
         long ago = t.now - MIDNIGHT - minute * MINUTE;
         t.ask(
                 new Command.ReportWorkerExited(
-                        t.now, id, t.job(id).attempts().getFirst().epoch(), rank, exit, ago, 0));
+                        t.now, id, t.job(id).attempts().getFirst().epoch(), rank, exit, ago, 0, false));
     }
 
     private QueueUse use() {

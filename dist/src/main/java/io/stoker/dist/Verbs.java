@@ -28,6 +28,7 @@ import io.stoker.cli.verb.cluster.ReservationVerb;
 import io.stoker.cli.verb.cluster.SimVerb;
 import io.stoker.cli.verb.cluster.StatusVerb;
 import io.stoker.cli.verb.cluster.TopologyVerb;
+import io.stoker.cli.verb.files.AcceptPartialVerb;
 import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.files.DeleteOutputsVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
@@ -105,6 +106,7 @@ public final class Verbs {
                 new CpVerb(),
                 new BatchVerb(),
                 new DeleteOutputsVerb(),
+                new AcceptPartialVerb(),
                 SecretVerb.verb(),
                 new ImportVerb(),
                 new JobsVerb(),

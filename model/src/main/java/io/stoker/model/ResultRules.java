@@ -1,15 +1,19 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.result.InputRules;
 import java.util.List;
 
-/// What a job leaves for others in its output directory.
+/// What a job leaves for others in its output directory, and takes from them.
 ///
 /// @param promised what must be there when it has succeeded, as paths below that directory: `*`
 ///   stands for any part of a name, `?` for a letter, `**` for any folders, `{rank}` for the rank
 ///   of each worker
 /// @param keepMillis how long it is kept after the job's end; 0 for as long as nodes keep what jobs
 ///   left
-public record ResultRules(List<String> promised, long keepMillis) {
+/// @param inputs how it takes the results of others
+@RecordBuilder
+public record ResultRules(List<String> promised, long keepMillis, InputRules inputs) {
 
     /// It promises nothing.
     public static final ResultRules NONE = new ResultRules(List.of(), 0);
@@ -31,6 +35,15 @@ public record ResultRules(List<String> promised, long keepMillis) {
             throw new IllegalArgumentException(
                     "keepOutputs: expected 0 or more milliseconds, found " + keepMillis);
         }
+    }
+
+    public ResultRules(List<String> promised, long keepMillis) {
+        this(promised, keepMillis, InputRules.DEFAULT);
+    }
+
+    /// {@return whether the job asks for anything about its own outputs}
+    public boolean concernsOutputs() {
+        return !promised.isEmpty() || keepMillis > 0;
     }
 
     private static void require(String path) {

@@ -13,6 +13,7 @@ import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RecoveryCommand;
 import io.stoker.model.command.RequiredFeature;
+import io.stoker.model.command.ResultCommand;
 import io.stoker.model.command.RightSizeCommand;
 import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
@@ -23,6 +24,7 @@ import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.SimilarJobsRecord;
+import io.stoker.protocol.result.ResultCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,6 +184,7 @@ public final class CommandCodec {
             case UserCommand c -> record.setUser(UserCodec.encode(c));
             case Command.RecordUsage c -> record.setRecordUsage(KeyCodec.encode(c));
             case SecretCommand c -> record.setUser(UserCodec.encode(c));
+            case ResultCommand c -> record.setResult(ResultCodec.encode(c));
             case Command.SetPriority c ->
                     record.setSetPriority(
                             CommandRecord.SetPriority.newBuilder()
@@ -227,6 +230,7 @@ public final class CommandCodec {
                             CommandRecord.ReportWorkerExited.newBuilder()
                                     .setAgoMillis(c.agoMillis())
                                     .setSteppedAt(c.steppedAt())
+                                    .setWroteFiles(c.wroteFiles())
                                     .setJobId(c.jobId())
                                     .setEpoch(c.epoch())
                                     .setRank(c.rank())
@@ -388,6 +392,7 @@ public final class CommandCodec {
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
+                case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
                 case RECORD_USE, MARK_IDLE, GROW_WORKER -> UseCodec.decode(record);
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());

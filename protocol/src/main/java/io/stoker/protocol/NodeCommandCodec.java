@@ -97,7 +97,8 @@ final class NodeCommandCodec {
                         body.getRank(),
                         RecordCodec.decode(body.getExit()),
                         body.getAgoMillis(),
-                        body.getSteppedAt());
+                        body.getSteppedAt(),
+                        body.getWroteFiles());
             }
             case REGISTER_NODE -> registerNode(at, record.getRegisterNode());
             case SUSPECT_NODE -> new Command.SuspectNode(at, record.getSuspectNode().getNodeId());

@@ -14,6 +14,7 @@ import io.stoker.model.ResultRules;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.capacity.Level;
+import io.stoker.model.result.InputRules;
 import io.stoker.protocol.proto.DependencyCondition;
 import io.stoker.protocol.proto.DependencyKind;
 import java.util.ArrayList;
@@ -87,7 +88,11 @@ final class RulesCodec {
             message.setResults(
                     io.stoker.protocol.proto.ResultRules.newBuilder()
                             .addAllPromised(spec.results().promised())
-                            .setKeepMillis(spec.results().keepMillis()));
+                            .setKeepMillis(spec.results().keepMillis())
+                            .setNoInputs(InputRules.of(spec).none())
+                            .addAllOptionalInputs(InputRules.of(spec).optional())
+                            .addAllInputsByIndex(InputRules.of(spec).byIndex())
+                            .setAwaitedInput(InputRules.of(spec).awaited()));
         }
         if (!spec.output().equals(OutputRules.NONE)) {
             message.setOutput(
@@ -162,7 +167,8 @@ final class RulesCodec {
         }
         if (message.hasResults()) {
             var results = message.getResults();
-            spec.results(new ResultRules(results.getPromisedList(), results.getKeepMillis()));
+            spec.results(new ResultRules(results.getPromisedList(), results.getKeepMillis(),
+ new InputRules(results.getNoInputs(), results.getOptionalInputsList(), results.getInputsByIndexList(), results.getAwaitedInput())));
         }
         if (message.hasOutput()) {
             spec.output(

@@ -40,6 +40,7 @@ import io.stoker.model.pool.Pool;
 import io.stoker.model.power.PowerBudget;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.reservation.ReservationImage;
+import io.stoker.model.result.JobResult;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.service.HeldName;
 import io.stoker.model.service.LoadHistory;
@@ -55,6 +56,7 @@ import io.stoker.protocol.proto.ReliabilityRecord;
 import io.stoker.protocol.proto.SuspendedNodeRecord;
 import io.stoker.protocol.proto.TimelineRecord;
 import io.stoker.protocol.proto.UserIdRecord;
+import io.stoker.protocol.result.ResultCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -177,6 +179,7 @@ public final class SnapshotCodec {
                     PieceRecord.newBuilder()
                             .setUserId(
                                     UserIdRecord.newBuilder().setUser(one.user()).setId(one.id()));
+            case JobResult one -> PieceRecord.newBuilder().setJobResult(ResultCodec.encode(one));
             case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
             case LoadHistory history ->
                     PieceRecord.newBuilder().setLoadHistory(ServiceCodec.encode(history));
@@ -451,6 +454,7 @@ public final class SnapshotCodec {
                 case USER_ID ->
                         resources.add(
                                 new UserId(piece.getUserId().getUser(), piece.getUserId().getId()));
+                case JOB_RESULT -> resources.add(ResultCodec.decode(piece.getJobResult()));
                 case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));

@@ -8,13 +8,12 @@ import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.WorkerDirectory;
-import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ArchiveWriter;
 import io.stoker.protocol.files.FileRights;
 import io.stoker.protocol.files.FolderEntry;
-import java.io.BufferedOutputStream;
+import io.stoker.protocol.files.FrameOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -22,7 +21,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +94,7 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
             boolean merges = root.equals(outputs) && !path.isAbsolute();
             try {
                 new ArchiveWriter(
-                                data(frames),
+                                new FrameOutput(frames),
                                 rights,
                                 (_, _) -> true,
                                 one -> {
@@ -207,26 +205,5 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         }
         owner.get().inherit(directory);
         return owner;
-    }
-
-    private static OutputStream data(Frames frames) {
-        return new BufferedOutputStream(
-                new OutputStream() {
-                    @Override
-                    public void write(int one) throws IOException {
-                        write(new byte[] {(byte) one});
-                    }
-
-                    @Override
-                    public void write(byte[] bytes, int offset, int length) throws IOException {
-                        frames.write(
-                                Frames.Type.DATA,
-                                offset == 0
-                                        ? bytes
-                                        : Arrays.copyOfRange(bytes, offset, offset + length),
-                                length);
-                    }
-                },
-                Duplex.BUFFER_BYTES);
     }
 }

@@ -27,7 +27,7 @@ public final class WrittenFiles {
     private final FileRights rights;
     private final FileTime since;
 
-    WrittenFiles(WorkerDirectory directory, FileRights rights) throws IOException {
+    public WrittenFiles(WorkerDirectory directory, FileRights rights) throws IOException {
         Path marker = directory.path().resolve(MARKER);
         this.work = directory.work();
         this.rights = rights;
@@ -44,6 +44,11 @@ public final class WrittenFiles {
     /// {@return whether an entry of a folder is, or holds, such a file}
     boolean includes(String folder, String entry) throws IOException {
         return rights.run(() -> holdsAny(work.resolve(folder).resolve(entry), 0));
+    }
+
+    /// {@return whether a file is one, or a folder is searched for them}
+    public boolean mayHold(Path path, boolean folder) throws IOException {
+        return folder ? !isInstalled(path) : holdsAny(path, 0);
     }
 
     private boolean holdsAny(Path path, int depth) throws IOException {

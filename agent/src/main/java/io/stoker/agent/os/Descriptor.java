@@ -22,6 +22,8 @@ public record Descriptor(int number) implements AutoCloseable {
     private static final int MEMFD_CLOSE_ON_EXEC = 0x1;
     private static final int SPLICE_NON_BLOCKING = 0x2;
     private static final int OWNER_ONLY = 0600;
+    private static final int SEEK_DATA = 3;
+    private static final int SEEK_HOLE = 4;
 
     // Of poll.h.
     private static final long POLL_ENTRY_BYTES = 8;
@@ -153,6 +155,38 @@ public record Descriptor(int number) implements AutoCloseable {
     /// Opens a file or folder to read, without waiting if a named pipe has taken its place.
     static Descriptor readOnly(Path file) throws IOException {
         return open(file, NON_BLOCKING | NO_TERMINAL);
+    }
+
+    /// {@return where a file's next data begin, from this offset on} That is far beyond its end if
+    /// only a hole follows.
+    public static long nextData(Path file, long offset) throws IOException {
+        long found;
+        try (Descriptor opened = readOnly(file)) {
+            found = opened.seek(offset, SEEK_DATA);
+            // A file system that cannot tell fails for any offset.
+            if (found < 0 && opened.seek(0, SEEK_HOLE) < 0) {
+                return offset;
+            }
+        }
+        return found < 0 ? Long.MAX_VALUE : found;
+    }
+
+    private long seek(long offset, int whence) {
+        try {
+            return (long) Seek.CALL.invokeExact(number, offset, whence);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("lseek(2) threw", unexpected);
+        }
+    }
+
+    private static final class Seek {
+        static final MethodHandle CALL =
+                Libc.function(
+                        "lseek",
+                        FunctionDescriptor.of(
+                                ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
+
+        private Seek() {}
     }
 
     /// Opens a named pipe so that neither this nor [#write] waits for its other end.

@@ -1,7 +1,9 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.os.BlockingCall;
 import io.stoker.agent.os.Signals;
+import io.stoker.agent.result.BesideCode;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
@@ -16,10 +18,13 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerExitBuilder;
+import io.stoker.protocol.files.ArchiveReader;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +33,11 @@ import org.slf4j.LoggerFactory;
 final class Ends {
     private static final Logger LOG = LoggerFactory.getLogger(Ends.class);
     private static final int LAST_SIGNAL = 64;
+
+    /// How long a worker that has failed holds its GPUs for a copy to `nodeOutputs`.
+    private static final long FAILED_COLLECT_MILLIS = 20_000;
+
+    private static final long LOOK_MILLIS = 2_000;
     private static final int KILLED = 128 + Signals.KILL;
 
     /// How Python, the shells and coreutils say that a file with a relative name is missing.
@@ -58,6 +68,9 @@ final class Ends {
             WorkerExit exit =
                     read(directory, spec, cell, code, memoryKill, slow).withMemoryKill(memoryKill);
             new OutputCopy(directory).finish();
+            if (exit.cause() != Cause.SUCCESS) {
+                collect(directory, FAILED_COLLECT_MILLIS).ifPresent(directory::explain);
+            }
             if (memoryKill) {
                 MemoryKillNote.write(
                         directory, memoryKill("a process of this job", limitMib(directory, spec)));
@@ -137,12 +150,40 @@ final class Ends {
     private static WorkerExit succeeded(WorkerDirectory directory, Consumer<Path> slow) {
         WorkerExit kept = OutputPromise.check(directory, slow);
         if (kept.code() == 0) {
-            kept = new ResultSync(directory).await(slow);
+            kept = collect(directory, ResultSync.TIMEOUT_MILLIS)
+                    .map(why -> new WorkerExit(1, Cause.USER_ERROR, why))
+                    .orElseGet(() -> new ResultSync(directory).await(slow));
         }
         if (kept.code() != 0) {
             directory.explain(kept.message());
         }
         return kept;
+    }
+
+    /// {@return why what the worker wrote beside its code is no part of its result}
+    private static Optional<String> collect(WorkerDirectory directory, long timeoutMillis) {
+        var beside = new BesideCode(directory);
+        Supplier<String> collect = () -> {
+            try {
+                beside.collect();
+                return "";
+            } catch (IOException failed) {
+                return ArchiveReader.describe(failed);
+            }
+        };
+        String problem = beside.isLocal()
+                ? collect.get()
+                : new BlockingCall<>(collect::get).await(timeoutMillis).orElse("nodeOutputs does not answer");
+        return Optional.of("the files in its own directory could not be added to its result: " + problem)
+                .filter(_ -> !problem.isEmpty());
+    }
+
+    /// {@return whether the job's result is known to have no file on this node}
+    static boolean wroteNothing(WorkerDirectory directory) {
+        var beside = new BesideCode(directory);
+        return beside.isLocal()
+                ? !beside.hasResult()
+                : !new BlockingCall<>(beside::hasResult).await(LOOK_MILLIS).orElse(true);
     }
 
     private static WorkerExit failed(

@@ -9,7 +9,6 @@ import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.device.NodeDevices;
-import io.stoker.agent.files.NodeInputs;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.ElasticPool;
@@ -20,6 +19,7 @@ import io.stoker.agent.os.Spawn;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.probe.ReplicaProbes;
+import io.stoker.agent.result.NodeInputs;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
@@ -48,9 +48,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -68,6 +70,8 @@ public final class ProcessWorkers implements AutoCloseable {
 
     /// Processes started at the same time: starting one is mostly waiting for the kernel.
     private static final int LAUNCHERS = 4;
+
+    private static final int MAX_WITHOUT_FILES = 4_096;
 
     /// A start or an end that takes longer makes room for the next one.
     private static final long SLOW_MILLIS = 250;
@@ -116,6 +120,9 @@ public final class ProcessWorkers implements AutoCloseable {
     private final Map<WorkerKey, LiveWorker> adopted = new ConcurrentHashMap<>();
     private final Map<WorkerKey, Path> asking = new ConcurrentHashMap<>();
     private final WorkerStarts starts;
+
+    /// The last workers that ended without a file. Any other is reported as one that may have some.
+    private final SequencedSet<WorkerKey> withoutFiles = new LinkedHashSet<>();
 
     /// Apart from the launchers: an end frees GPUs, and must not wait behind a thousand starts.
     private final ElasticPool finishers;
@@ -252,6 +259,7 @@ public final class ProcessWorkers implements AutoCloseable {
     /// Ends a worker that has no process.
     void fail(WorkerKey key, WorkerExit exit) {
         spares.refused(key);
+        noteWithoutFiles(key);
         WorkerDirectory.of(directories.workers(), key).explain(exit.message());
         launch.cleanUp(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
@@ -275,6 +283,28 @@ public final class ProcessWorkers implements AutoCloseable {
         probes.watch(key, worker.directory().path());
         if (Files.isDirectory(worker.directory().asks())) {
             asking.put(key, worker.directory().asks());
+        }
+    }
+
+    private void noteFiles(WorkerKey key) {
+        if (Ends.wroteNothing(launch.directory(key))) {
+            noteWithoutFiles(key);
+        }
+    }
+
+    private void noteWithoutFiles(WorkerKey key) {
+        synchronized (withoutFiles) {
+            withoutFiles.add(key);
+            if (withoutFiles.size() > MAX_WITHOUT_FILES) {
+                withoutFiles.removeFirst();
+            }
+        }
+    }
+
+    /// {@return whether an ended worker is known to have left no file}
+    public boolean wroteNothing(WorkerKey key) {
+        synchronized (withoutFiles) {
+            return withoutFiles.contains(key);
         }
     }
 
@@ -343,6 +373,7 @@ public final class ProcessWorkers implements AutoCloseable {
                                 found.spec().failureMillis()));
             }
             case Adoption.Fate.Ended(WorkerExit exit) -> {
+                noteFiles(key);
                 launch.cleanUp(key);
                 yield new Found.Ended(exit);
             }
@@ -506,6 +537,7 @@ public final class ProcessWorkers implements AutoCloseable {
         stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
         asking.remove(key);
+        attempt(key, () -> noteFiles(key));
         launch.cleanUp(key);
         attempt(key, () -> listener.down(key, exit));
         if (Files.exists(worker.directory().resumed())) {

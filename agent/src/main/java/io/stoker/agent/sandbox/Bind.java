@@ -11,7 +11,7 @@ import java.util.List;
 
 /// A folder or file that a worker's programs find under another name, in a mount namespace of their
 /// own. Mounts that the node gets later, such as an automounter's, reach that namespace.
-public record Bind(Path source, Path target) {
+public record Bind(Path source, Path target, boolean readOnly) {
 
     static final Path TMP = Path.of("/tmp");
 
@@ -43,15 +43,24 @@ public record Bind(Path source, Path target) {
             ' "$1" "$2" || exit 126; shift 2
             """;
 
+    public Bind(Path source, Path target) {
+        this(source, target, false);
+    }
+
+    /// {@return a folder under its own name, where the worker cannot change it}
+    public static Bind readOnly(Path folder) {
+        return new Bind(folder, folder, true);
+    }
+
     /// {@return the command that makes these mounts in order, and becomes `inner`}
     ///
     /// @param jobMounts whether the job can mount. Its mounts then reach the node, as they do
-    ///   without a namespace, unless `/tmp` is its own.
+    ///   without a namespace, unless `/tmp` is its own or it has an input.
     static WorkerCommand around(List<Bind> binds, boolean jobMounts, WorkerCommand inner) {
         if (binds.isEmpty()) {
             return inner;
         }
-        boolean shared = jobMounts && binds.stream().noneMatch(one -> one.target().equals(TMP));
+        boolean shared = jobMounts && binds.stream().noneMatch(one -> one.target().equals(TMP) || one.readOnly());
         WorkerCommand command = inner;
         for (Bind bind : binds.reversed()) {
             command = shared ? bind.hiddenFromNode(command) : command.after(bind.mount());
@@ -67,7 +76,7 @@ public record Bind(Path source, Path target) {
     }
 
     private ShellFragment mount() {
-        return mount("--bind", source, target);
+        return mount(readOnly ? "-obind,ro" : "--bind", source, target);
     }
 
     private static ShellFragment mount(String option, Path first, Object second) {

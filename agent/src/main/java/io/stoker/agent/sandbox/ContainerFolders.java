@@ -55,7 +55,7 @@ public final class ContainerFolders {
             saves = addChosen("checkpoint.path", checkpoints, true);
             variables.put("STOKER_CHECKPOINT_DIR", saves.toString());
         }
-        last.add(Mount.shared(directories.outputs(order.jobId(), order.spec())));
+        last.add(Mount.shared(directories.outputs(order)));
         last.add(Mount.shown(directories.tools()));
         SetupCache.entries(directory).stream().map(Mount::shared).forEach(last::add);
         inputs.stream().filter(Files::exists).map(Mount::shown).forEach(last::add);

@@ -1,6 +1,7 @@
 package io.stoker.agent.start;
 
-import io.stoker.agent.files.NodeInputs;
+import io.stoker.agent.result.BesideCode;
+import io.stoker.agent.result.PartFolder;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.StartFolder;
 import io.stoker.agent.workdir.Directories;
@@ -12,12 +13,8 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.ResultRules;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /// The steps for folders that may be on a file server, and outlast the worker.
 final class JobFolderSteps {
@@ -111,13 +108,14 @@ final class JobFolderSteps {
         public void setUp(Launch launch) throws IOException {
             Order.StartWorker order = launch.order;
             WorkerDirectory directory = launch.directory;
-            Path own = directories.outputs(order.jobId(), order.spec());
+            Path own = directories.outputs(order);
             launch.waitsFor(own);
             directories.deletions().explain(own).ifPresent(directory::explain);
             launch.variables.put("STOKER_OUTPUT_DIR", directories.create(own).toString());
             ResultRules results = order.spec().results();
-            int rank = order.gang().rankOf(order.allocation().rank());
-            OutputPromise.of(results, own, rank).write(directory);
+            OutputPromise.of(results, own, launch.rank()).write(directory);
+            new BesideCode(directory)
+                    .note(PartFolder.of(directories, order), launch.rank(), ResultSteps.keepsOwnFiles(launch));
             EndedFolders.note(directories, order.jobId(), order.spec());
             if (directories.keepMillis(results.keepMillis()) < results.keepMillis()) {
                 directory.explain(
@@ -127,52 +125,6 @@ final class JobFolderSteps {
             Optional<ArrayTask> task = order.spec().task();
             if (task.isPresent()) {
                 EndedFolders.note(directories, task.get().arrayId(), order.spec());
-            }
-        }
-    }
-
-    /// Shows a worker the outputs of the jobs before it.
-    record Inputs(NodeInputs inputs) implements LaunchStep {
-        /// Time for the retries of a copy, which show no progress.
-        private static final long PAUSE_MILLIS = 270_000;
-
-        @Override
-        public String name() {
-            return "an input";
-        }
-
-        @Override
-        public void setUp(Launch launch) throws IOException, Program.NotRunnable {
-            if (launch.job().inputs().isEmpty()) {
-                return;
-            }
-            List<Path> folders = new ArrayList<>();
-            for (long id : launch.job().inputs()) {
-                folders.add(find(launch, id));
-            }
-            launch.inputs = folders;
-            launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
-            launch.variables.put(
-                    "STOKER_INPUT_DIRS",
-                    folders.stream().map(Path::toString).collect(Collectors.joining(":")));
-        }
-
-        private Path find(Launch launch, long id) throws IOException, Program.NotRunnable {
-            String detail = "the outputs of job " + id;
-            Runnable wanted =
-                    () -> launch.start.step(name(), detail, PAUSE_MILLIS, inputs::progress);
-            wanted.run();
-            try {
-                return inputs.find(
-                        new NodeInputs.Reader(
-                                launch.order.jobId(),
-                                launch.job(),
-                                launch.user,
-                                wanted,
-                                launch.directory::explain),
-                        id);
-            } catch (InterruptedException closing) {
-                throw new InterruptedIOException("the agent is shutting down");
             }
         }
     }

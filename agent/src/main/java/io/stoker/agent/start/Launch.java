@@ -116,6 +116,11 @@ final class Launch {
         return image.map(Image::hasShell).orElse(true);
     }
 
+    /// {@return its `STOKER_RANK`}
+    int rank() {
+        return order.gang().rankOf(order.allocation().rank());
+    }
+
     int place() {
         return order.gang().placeOf(order.allocation().rank());
     }

@@ -8,6 +8,7 @@ import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.sandbox.Bind;
 import io.stoker.agent.sandbox.Handover;
+import io.stoker.agent.sandbox.PrivateShm;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.Shim;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -65,14 +66,16 @@ public final class Launcher {
                 new JobFolderSteps.Workdir(node),
                 new ProgramSteps.Environment(node),
                 new NetworkSteps.HostName(node),
+                new ResultSteps.Earlier(node.inputs()),
                 new JobFolderSteps.Outputs(node.directories()),
-                new JobFolderSteps.Inputs(node.inputs()),
+                new ResultSteps.Inputs(node.inputs(), new PrivateShm()),
                 new OwnFolderSteps.VariableFiles(),
                 new NetworkSteps.Ports(node.attachments()),
                 new ResourceSteps.Gpus(node.devices()),
                 new ResourceSteps.SharedMemory(node),
                 new NetworkSteps.Probes(node.probes()),
                 new UserSteps.Ownership(node.directories()),
+                new ResultSteps.Beside(),
                 new UserSteps.Home(),
                 new ProgramSteps.Scripts(node.enclosure()),
                 new ProgramSteps.Setup(node),
@@ -165,7 +168,7 @@ public final class Launcher {
 
     /// {@return the words that run a command with a worker's mounts, as its user}
     public List<String> confine(WorkerDirectory worker, WorkerCommand command) throws IOException {
-        List<Bind> mounts = steps.stream().flatMap(step -> step.mount(worker).stream()).toList();
+        List<Bind> mounts = steps.stream().flatMap(step -> step.mounts(worker).stream()).toList();
         return node.enclosure().confine(worker, mounts, command).words();
     }
 

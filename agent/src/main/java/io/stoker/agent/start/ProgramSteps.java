@@ -6,6 +6,7 @@ import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.launch.WorkerCommand;
+import io.stoker.agent.result.PartFolder;
 import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.Enclosure;
@@ -242,7 +243,8 @@ final class ProgramSteps {
             List<Path> chosen = new ArrayList<>(files);
             List<Path> results = new ArrayList<>();
             (launch.sharedCheckpoints().isEmpty() ? results : chosen).add(launch.checkpoints);
-            results.add(directories.outputs(launch.order.jobId(), launch.job()));
+            results.add(directories.outputs(launch.order));
+            results.add(PartFolder.of(directories, launch.order).beside(launch.rank()));
             new ResultSync(launch.directory)
                     .note(
                             chosen,

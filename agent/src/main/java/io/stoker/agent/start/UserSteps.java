@@ -73,7 +73,7 @@ final class UserSteps {
             launch.waitsFor(launch.directory.path(), many ? JobUser.CHOWN_TIMEOUT.toMillis() : 0);
             var others =
                     new ArrayList<>(
-                            List.of(directories.outputs(launch.order.jobId(), launch.job())));
+                            List.of(directories.outputs(launch.order)));
             // A `checkpoint.path` keeps its owner.
             if (launch.job().checkpoint().path().isEmpty()) {
                 others.add(launch.checkpoints);

@@ -6,6 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.WorkerAccess;
+import io.stoker.agent.result.ResultDesk;
 import io.stoker.agent.use.GpuMeters;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
@@ -14,6 +15,7 @@ import io.stoker.protocol.net.TunnelStream;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.OpenTunnel;
 import io.stoker.protocol.proto.TunnelBytes;
+import io.stoker.protocol.result.Exchange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class TunnelDesk implements AutoCloseable {
 
     private final WorkerAccess workers;
+    private final ResultDesk results;
     private final IdleWatch idle;
     private final Set<Frames> open = ConcurrentHashMap.newKeySet();
     private final Set<ByteString> served = ConcurrentHashMap.newKeySet();
@@ -35,10 +38,12 @@ public final class TunnelDesk implements AutoCloseable {
     /// @param endIdle stops a worker that has been idle for too long
     public TunnelDesk(
             WorkerAccess workers,
-            GpuMeters meters,
+ ResultDesk results,
+ GpuMeters meters,
             ScheduledExecutorService timer,
             Consumer<WorkerKey> endIdle) {
         this.workers = workers;
+        this.results = results;
         this.idle = new IdleWatch(workers, meters, endIdle);
         Periodic.schedule(timer, idle::look, 1, 1, TimeUnit.SECONDS);
     }
@@ -76,6 +81,7 @@ public final class TunnelDesk implements AutoCloseable {
                 case "stdin" -> workers.pipes().receiveInput(key, frames, used);
                 case "stdout" -> workers.pipes().sendOutput(key, frames);
                 case "files" -> workers.outputs().send(key, request.getArgument(), frames);
+                case Exchange.KIND -> results.serve(new Exchange(frames));
                 case "list-outputs" ->
                         frames.write(
                                 Frames.Type.EXIT,

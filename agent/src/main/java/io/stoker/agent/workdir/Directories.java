@@ -4,7 +4,8 @@ import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.cleanup.Deletions;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.notify.Places;
-import io.stoker.model.JobSpec;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -83,12 +84,16 @@ public record Directories(
         return all;
     }
 
-    /// {@return where a job leaves its outputs} A task of an array has a place of its own in that
+    /// {@return where a worker leaves its outputs} A task of an array has a place of its own in that
     /// of the array.
-    public Path outputs(long jobId, JobSpec spec) {
-        return spec.task()
-                .map(task -> outputs(task.arrayId()).resolve(Integer.toString(task.index())))
-                .orElseGet(() -> outputs(jobId));
+    public Path outputs(Order.StartWorker order) {
+        String first = JobResult.empty(order.jobId(), order.spec(), 0).folder();
+        return outputs.resolve(JobResult.folder(first, order.recovery().result().run()));
+    }
+
+    /// {@return whether `nodeOutputs` names the folder of the outputs}
+    public boolean sharesOutputs() {
+        return !outputs.equals(workers.resolveSibling("outputs"));
     }
 
     /// {@return where a job left its outputs}

@@ -15,6 +15,7 @@ import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.CheckpointReport.Outcome;
 import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.gang.LostAfter;
+import io.stoker.model.result.ResultStart;
 import io.stoker.model.worker.Order;
 import java.util.ArrayList;
 import java.util.List;
@@ -468,7 +469,7 @@ class AgentCoreTest {
     void tellsAWorkerWhenTheBestTimeBetweenCheckpointsChanges() {
         register();
         Order.StartWorker plain = order(WORKER, saving(60_000));
-        Order.Recovery known = new Order.Recovery("", "", -1, 10_000, 1_824_000, 0, 0);
+        Order.Recovery known = new Order.Recovery("", "", -1, 10_000, 1_824_000, 0, 0, ResultStart.FIRST);
         step(
                 new AgentInput.StartOrdered(
                         new Order.StartWorker(

@@ -28,7 +28,7 @@ class TunnelDeskTest extends AgentsGrpc.AgentsImplBase {
         var channel = InProcessChannelBuilder.forName(name).build();
         var timer = new ScheduledThreadPoolExecutor(1);
         // A request of an unknown kind touches no worker.
-        try (var desk = new TunnelDesk(null, null, timer, _ -> {})) {
+        try (var desk = new TunnelDesk(null, null, null, timer, _ -> {})) {
             timer.shutdownNow();
             for (String secret : List.of("a", "a", "b")) {
                 var request = OpenTunnel.newBuilder().setSecret(ByteString.copyFromUtf8(secret));

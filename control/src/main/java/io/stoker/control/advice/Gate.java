@@ -13,6 +13,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.WaitFor;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.pending.PendingReason;
+import io.stoker.model.result.InputRules;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,8 @@ record Gate(PendingReason reason, String change) {
         }
         PodJob.waitReason(job.spec())
                 .ifPresent(reason -> gates.add(new Gate(reason, "pods that can start")));
+        InputRules.waitReason(job.spec())
+                .ifPresent(reason -> gates.add(new Gate(reason, "inputs: none")));
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause() != null && job.cause() != Cause.REQUEUED;
             gates.add(paused(backoff, job.spec().time(), job.pausedUntil()));

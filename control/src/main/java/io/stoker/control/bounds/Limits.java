@@ -7,6 +7,9 @@ public final class Limits {
     /// Terminal jobs kept in the state for people to look up.
     public static final int FINISHED_JOBS_KEPT = 10_000;
 
+    /// Records of results that the state keeps, for jobs that have left it.
+    public static final int RESULTS_KEPT = 100_000;
+
     /// What an ended job may take, by [JobBytes], without counting as large.
     public static final long SMALL_JOB_BYTES = 8 << 10;
 

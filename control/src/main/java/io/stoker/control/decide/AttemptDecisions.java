@@ -105,6 +105,10 @@ final class AttemptDecisions {
             return Decision.nothing("job %d rank %d ended already".formatted(job.id(), c.rank()));
         }
         var events = new ArrayList<Event>(8);
+        if (c.wroteFiles()) {
+            ResultDecisions.files(state, c.jobId(), c.epoch(), c.rank(), List.of())
+                    .ifPresent(events::add);
+        }
         if (attempt.live()
                 && !worker.left()
                 && InterruptedExits.answeredBy(state, worker, c).orElse(null)

@@ -13,6 +13,7 @@ import io.stoker.model.event.CheckpointsDiscarded;
 import io.stoker.model.event.Event;
 import io.stoker.model.gang.LostAfter;
 import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.result.JobResult;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,12 +73,19 @@ public final class CheckpointDecisions {
         Optional<Checkpoints.Saved> newest = job.checkpoints().newest();
         // Without a reported checkpoint, the saved work is a guess that only an unfinished job
         // keeps.
+        boolean hasFiles =
+                state.results().get(job.id()) instanceof JobResult result
+                        && !result.current().parts().isEmpty();
         boolean resumes =
-                choice.resumes(job.state()) && (newest.isPresent() || !job.state().terminal());
+                choice.resumes(job.state())
+                        && (newest.isPresent()
+                                || !job.state().terminal()
+                                || hasFiles && choice == ResumeChoice.RESUME);
         // A running attempt saves when it is told to stop.
         boolean hasAny =
                 newest.isPresent()
                         || job.checkpoints().partial().isPresent()
+                        || hasFiles
                         || job.keptMillis() > 0
                         || job.liveAttempt() != null
                         || job.checkpoints().asked().isPresent();

@@ -16,6 +16,7 @@ import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RecoveryCommand;
 import io.stoker.model.command.Rejection;
+import io.stoker.model.command.ResultCommand;
 import io.stoker.model.command.RightSizeCommand;
 import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
@@ -54,6 +55,7 @@ public final class Decider {
             case PodCommand c -> PodDecisions.decide(state, c);
             case UserCommand c -> UserDecisions.decide(state, c);
             case SecretCommand c -> UserDecisions.decide(state, c);
+            case ResultCommand c -> ResultDecisions.decide(state, c);
             case Command.ScaleJob c -> ScaleDecisions.scale(state, c);
             case Command.SetDependencies c -> DependencyDecisions.set(state, c);
             case Command.EndPause c -> JobDecisions.endPause(state, c);

@@ -122,7 +122,7 @@ final class JobDecisions {
                 "did not end before its deadline");
     }
 
-    private static Decision end(
+    static Decision end(
             ClusterState state,
             Job job,
             JobState end,

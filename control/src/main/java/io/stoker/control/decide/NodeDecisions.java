@@ -296,6 +296,13 @@ final class NodeDecisions {
         if (node.state() != NodeState.LOST && !node.drained()) {
             return busy(node, "only a drained or lost node can be removed; drain it first");
         }
+        Optional<Long> result = state.results().onlyOn(state, node);
+        if (result.isPresent() && !PoolDecisions.isPool(state, c.by())) {
+            return busy(
+                    node,
+                    "it has the only copy of job %d's result; `stoker decommission` moves results first"
+                            .formatted(result.get()));
+        }
         if (!PoolDecisions.isPool(state, c.by())) {
             return Decision.done(NodeIdentity.remove(state, node.id(), c.by()), node.id());
         }

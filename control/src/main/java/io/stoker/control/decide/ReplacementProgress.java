@@ -5,7 +5,6 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.model.ResultRules;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.ReplacementEvent;
 import io.stoker.model.event.ReplacementEvent.GangResumed;
@@ -133,7 +132,7 @@ final class ReplacementProgress {
 
     /// An error or a missing output must not end as a success.
     private static boolean mayFinishSmaller(Attempt attempt) {
-        boolean outputs = !attempt.job().spec().results().equals(ResultRules.NONE);
+        boolean outputs = attempt.job().spec().results().concernsOutputs();
         return !attempt.roster().isWaiting()
                 && attempt.roster().open().stream()
                         .noneMatch(one ->

@@ -64,7 +64,7 @@ public final class StateMachine {
                     command instanceof Command.CommitPlan plan
                             ? withEnds(at, plan, withReplacements(at, plan, place(at, plan)))
                             : decide(at, command);
-            decision = withNodeTests(at, decision);
+            decision = withInputs(at, withNodeTests(at, decision));
         } catch (RuntimeException bug) {
             throw new Invariant.CommandFailure(bug);
         }
@@ -156,6 +156,28 @@ public final class StateMachine {
                 next = LateExits.backdate(state, command, ReplacementProgress.next(state, attempt));
                 add(at, next, all);
             } while (!next.isEmpty());
+        }
+        return new Decision(
+                all,
+                decision.rejection(),
+                decision.subject(),
+                decision.replayed(),
+                decision.refused());
+    }
+
+    /// Lets jobs wait for inputs, or go on. A job that fails for a deleted one may release others.
+    private Decision withInputs(long at, Decision decision) {
+        if (!state.results().mayDelayReaders()) {
+            return decision;
+        }
+        var all = new ArrayList<>(decision.events());
+        for (List<Event> news = decision.events(); !news.isEmpty(); ) {
+            var next = new ArrayList<Event>();
+            for (long reader : ResultDecisions.readersAffected(state, news)) {
+                add(at, ResultDecisions.review(state, reader), next);
+            }
+            news = next.isEmpty() ? next : withConsequences(at, Decision.done(next, 0)).events();
+            all.addAll(news);
         }
         return new Decision(
                 all,

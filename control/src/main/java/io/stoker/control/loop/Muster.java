@@ -10,6 +10,9 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.image.Roster;
+import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.ResultStart;
 import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import java.util.ArrayList;
@@ -159,7 +162,21 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
                 job.checkpoints().saveMillis(),
                 meanMillisToFailure(state, job, outlivesNodes(attempt) ? 1 : nodes.size()),
                 job.submittedAt(),
-                job.checkpoints().discardedEpoch());
+                job.checkpoints().discardedEpoch(),
+                result(state, job));
+    }
+
+    private static ResultStart result(ClusterState state, Job job) {
+        JobResult own = state.results().get(job.id());
+        if (own == null && job.spec().inputs().isEmpty() || !state.has(ClusterFeature.SEALED_RESULTS)) {
+            return ResultStart.FIRST;
+        }
+        return new ResultStart(
+                own == null ? 1 : own.current().number(),
+                own != null && !own.current().parts().isEmpty(),
+                job.spec().inputs().stream()
+                        .filter(id -> state.results().input(state, job.spec(), id).sources().isEmpty())
+                        .toList());
     }
 
     /// Survivors keep the state, and save it if the attempt ends. The rate of one node then stands

@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.command.Command;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.FailingNodesChanged;
+import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class PromiseLoop implements Loop {
                         Event.QueueChanged.class,
                         Event.JobHeld.class,
                         Event.JobReleased.class,
+                        InputAwaited.class,
                         Event.NodeSelectorChanged.class,
                         Event.RefusedNodesChanged.class,
                         FailingNodesChanged.class,

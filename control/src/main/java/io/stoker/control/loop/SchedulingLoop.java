@@ -9,6 +9,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.command.Command;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.FailingNodesChanged;
+import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
@@ -370,6 +371,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobHeld _,
                     Event.JobReleased _,
                     Event.JobResumed _,
+                    InputAwaited _,
                     Event.PriorityChanged _,
                     Event.TimeLimitChanged _,
                     Event.QueueOfJobChanged _,

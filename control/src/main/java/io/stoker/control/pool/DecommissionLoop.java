@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /// Requeues the jobs of decommissioned nodes where that was asked for, and removes each node once
-/// it is empty.
+/// it is empty and the leader has moved its results.
 public final class DecommissionLoop implements Loop {
     private static final long CHECK_MILLIS = 500;
 
@@ -73,7 +73,7 @@ public final class DecommissionLoop implements Loop {
                 Decommission one = state.decommissions().get(name);
                 if (node == null || one == null) {
                     leaving.remove(name);
-                } else if (node.holders().isEmpty()) {
+                } else if (node.holders().isEmpty() && state.results().onlyOn(state, node).isEmpty()) {
                     removal(now, state, node, one.by()).forEach(actions::propose);
                 }
             }

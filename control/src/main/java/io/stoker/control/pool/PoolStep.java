@@ -289,13 +289,17 @@ final class PoolStep {
         }
     }
 
-    /// Returns a draining node to service if it is needed, and suspends it once it is empty.
+    /// Returns a draining node to service if it is needed, and suspends it once it is empty and the
+    /// leader has moved its results.
     private void endDrain(String name, Node node, PoolDemand.Need need, Predicate<String> mayStop) {
         if (allows(name) && (need.used().contains(name) || !node.holders().isEmpty())) {
             move(name, Phase.UP, "needs again");
         } else if (allows(name) && keptByOperator(node)) {
             move(name, Phase.UP, "leaves to its operator");
-        } else if (node.drained() && node.holders().isEmpty() && reached(suspend.retryAt())) {
+        } else if (node.drained()
+                && node.holders().isEmpty()
+                && state.results().onlyOn(state, node).isEmpty()
+                && reached(suspend.retryAt())) {
             if (mayStop.test(name)) {
                 startSuspend(name, SUSPEND_REPEATS, "suspends");
             } else if (allows(name)) {

@@ -71,6 +71,7 @@ public final class ArrayEvolver {
         }
         JobAges.refresh(state, task);
         state.jobs.put(task);
+        state.results.refreshReader(task);
         state.scheduling.windows().selections().count(task.spec, 1);
         ArrayProgress tasks = tasksOf(task);
         tasks.diverged(ArrayTask.placeOf(e.arrayId(), e.jobId()));
@@ -91,7 +92,8 @@ public final class ArrayEvolver {
             if (task != null
                     && task.state == JobState.PENDING
                     && (!e.by().isEmpty() || !task.spec.dependencies().isNone())) {
-                task.spec = task.spec.withDependencies(e.dependencies());
+                task.spec = ResultEvolver.withDependencies(state, task.spec, e);
+                state.results.refreshReader(task);
                 JobEvolver.reindex(state, task);
             }
         });

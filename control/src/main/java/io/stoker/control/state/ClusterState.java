@@ -109,6 +109,7 @@ public final class ClusterState {
     boolean live = true;
 
     final UserIdTable userIds = new UserIdTable();
+    final ResultTable results = new ResultTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -136,7 +137,8 @@ public final class ClusterState {
                     largeJobs,
                     notifications,
                     deferredDrains,
-                    userIds);
+                    userIds,
+                    results);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel;
@@ -503,6 +505,10 @@ public final class ClusterState {
 
     public UserTable users() {
         return users;
+    }
+
+    public ResultTable results() {
+        return results;
     }
 
     public SecretTable secrets() {

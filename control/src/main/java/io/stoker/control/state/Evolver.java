@@ -9,6 +9,7 @@ import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
+import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
@@ -68,6 +69,7 @@ public final class Evolver {
             case TopologyEvent.TopologySet e -> state.topology.store(state, e.locations());
             case UserEvent e -> state.users.evolve(state, e.user());
             case Event.UsageChanged e -> state.tokenUsage.evolve(state, e);
+            case ResultChanged e -> ResultEvolver.changed(state, e.result());
             case SecretEvent e -> state.secrets.evolve(state, e);
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);
@@ -85,6 +87,7 @@ public final class Evolver {
             case Event.TimelineStarted e -> state.timelines.store(state, e.timeline());
             case Event.FeatureLevelRaised e -> {
                 ShellTextMigration.levelRises(state, e.level());
+                ResultEvolver.levelRises(state, e.level());
                 state.setFeatureLevel(e.level());
             }
             case Event.ReservationEvent e -> state.reservations.evolve(state, e);

@@ -5,6 +5,7 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.JobInputs;
 import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.result.Place;
 import io.stoker.scheduler.job.InputNodes;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,7 +25,21 @@ final class InputLocations implements InputNodes {
 
     @Override
     public List<Integer> of(JobSpec job) {
-        if (!state.has(ClusterFeature.INPUT_NODES) || !JobInputs.mayRead(job)) {
+        if (state.has(ClusterFeature.SEALED_RESULTS)) {
+            return job.inputs().stream()
+                    .limit(MAX_LOOKUPS)
+                    .flatMap(id -> writers(id, job))
+                    .limit(MAX_LOOKUPS)
+                    .flatMap(id -> Stream.ofNullable(state.results.get(id)))
+                    .flatMap(result -> result.current().needed())
+                    .flatMap(part -> part.places().stream())
+                    .filter(Place::isNodeDisk)
+                    .limit(MAX_LOOKUPS)
+                    .map(Place::nodeId)
+                    .distinct()
+                    .toList();
+        }
+        if (!state.has(ClusterFeature.INPUT_NODES) || !JobInputs.wasTakenToRead(job)) {
             return List.of();
         }
         return job.inputs().stream()

@@ -11,6 +11,7 @@ import io.stoker.model.command.JobChanges;
 import io.stoker.model.event.CheckpointsDiscarded;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.FailingNodesChanged;
+import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.ReplacementEvent;
 import io.stoker.model.event.UseEvent;
@@ -93,7 +94,11 @@ final class JobEvolver {
                     CheckpointEvolver.reported(state, job, attempt(job, e.epoch()), at, e);
             case Event.CheckpointAsked e ->
                     job.checkpoints = job.checkpoints.withAsked(Optional.of(e.asked()));
-            case CheckpointsDiscarded _ -> CheckpointEvolver.discarded(state, job);
+            case CheckpointsDiscarded _ -> {
+                CheckpointEvolver.discarded(state, job);
+                ResultEvolver.restarted(state, job);
+            }
+            case InputAwaited e -> ResultEvolver.awaited(state, job, e.input());
             case Event.CheckpointMissed e -> CheckpointEvolver.missed(job, at, e);
             case Event.StragglerFound _, Event.RecoveryChosen _ -> {} // The job's history shows it.
             case Event.JobSubmitted _, Event.TaskDiverged _ ->
@@ -163,6 +168,7 @@ final class JobEvolver {
         job.message = "";
         job.cancelSource = CancelSource.OTHER;
         CheckpointEvolver.reopened(state, job);
+        ResultEvolver.reopened(state, job);
         if (job.spec.time().deadlineAt() != 0) {
             job.spec =
                     job.spec.withTime(
@@ -191,8 +197,9 @@ final class JobEvolver {
             ClusterState state, Job job, Event.DependenciesChanged e) {
         state.waits.remove(job);
         job.spec =
-                marked(state, job, OperatorSetting.DEPENDENCIES, e.by())
-                        .withDependencies(e.dependencies());
+                ResultEvolver.withDependencies(
+                        state, marked(state, job, OperatorSetting.DEPENDENCIES, e.by()), e);
+        state.results.refreshReader(job);
         PromisesEvolver.keepPlace(state, job);
         state.waits.add(state, job);
         job.released(state);
@@ -215,11 +222,12 @@ final class JobEvolver {
     }
 
     private static void submitted(ClusterState state, long at, Event.JobSubmitted e) {
-        var job = new Job(e.jobId(), state.parts.share(e.spec()), at);
+        var job = new Job(e.jobId(), state.parts.share(ResultEvolver.submitted(state, e.spec())), at);
         job.pausedUntil = e.pausedUntil();
         job.heldBy = e.spec().held() ? e.spec().user() : "";
         state.nextJobId = e.jobId() + 1;
         state.jobs.put(job);
+        state.results.refreshReader(job);
         if (e.spec().array().isPresent()) {
             ArrayEvolver.submitted(state, job);
         }
@@ -276,6 +284,7 @@ final class JobEvolver {
         job.message = e.message();
         job.cancelSource = e.cancelSource();
         ArrayEvolver.finished(state, job, at);
+        ResultEvolver.finished(state, job);
         state.finished.addLast(job);
         state.scheduling.windows().selections().count(job.spec, -1);
         unpromise(state, job);
@@ -294,6 +303,7 @@ final class JobEvolver {
         state.forgotten = state.forgotten.plus(job.account);
         state.largeJobs.forgotten(state, job);
         state.jobs.remove(job.id);
+        ResultEvolver.forgotten(state, job);
         if (job.tasks != null) {
             state.arrays.remove(job.id);
         }

@@ -140,6 +140,7 @@ public final class StateRestorer {
             addAttempt(state, job, attempt);
         }
         state.jobs.put(job);
+        state.results.refreshReader(job);
         job.ageStopped = JobAges.isStopped(job);
         if (job.array != null) {
             job.array.ageStopped = JobAges.isStopped(job.array);

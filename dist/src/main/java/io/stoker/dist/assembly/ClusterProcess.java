@@ -32,6 +32,7 @@ import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
+import io.stoker.server.result.ResultKeeper;
 import io.stoker.server.result.store.ObjectStore;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
@@ -95,7 +96,10 @@ public final class ClusterProcess implements AutoCloseable {
         var others = new OtherControllers(guard.toOthers());
         Uploads uploads = parts.keep(new Uploads(plan.data().resolve("uploads"), shell, others));
         shell.history().ifPresent(history -> history.copyFrom(new HistoryPeers(shell, others)));
-        controller.endpoint().serve(uploads);
+        shell.resultStore(resultStore);
+        ResultKeeper results = parts.keep(new ResultKeeper(shell));
+        shell.viewStore().watchResults(results::changed);
+        controller.endpoint().serve(uploads, results);
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
 
@@ -113,6 +117,7 @@ public final class ClusterProcess implements AutoCloseable {
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         metrics.watchDisk(plan.data());
         controller.endpoint().register(metrics.registry());
+        results.register(metrics.registry());
         controller.journal().register(metrics.registry());
         controller.shell().times().register(metrics.registry());
         shell.siteAdmission().ifPresent(site -> site.register(metrics.registry()));

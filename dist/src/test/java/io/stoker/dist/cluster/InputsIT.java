@@ -9,7 +9,9 @@ import io.stoker.dist.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,11 @@ class InputsIT {
         return shell().run("logs", completed(keys, run)).out();
     }
 
+    private static List<String> copiesOf(String job) {
+        String[] names = data.resolve("n2/agent/inputs").toFile().list();
+        return Stream.of(names).filter(name -> name.startsWith(job + ".")).toList();
+    }
+
     private static String on(String node) {
         return "nodeSelector: {hostname: %s}".formatted(node);
     }
@@ -69,7 +76,7 @@ class InputsIT {
     }
 
     @Test
-    void inputsOfSeveralNodesArriveWithoutWorkingDirectories() throws IOException {
+    void inputsOfSeveralNodesArriveWithWhatLayBesideTheCode() throws IOException {
         String far =
                 completed(on("n1"), "echo x > own; cd $STOKER_OUTPUT_DIR; mkdir a; echo 1 > a/far");
         String near = completed(on("n2"), "echo 2 > $STOKER_OUTPUT_DIR/near");
@@ -77,9 +84,9 @@ class InputsIT {
         assertThat(
                         log(
                                 after(far + ":" + near, "n2"),
-                                "IFS=:; for d in $STOKER_INPUT_DIRS; do cd $d; grep -r . .; done"))
-                .isEqualTo("./a/far:1\n./near:2\n");
-        assertThat(data.resolve("n2/agent/inputs/" + near)).doesNotExist();
+                                "IFS=:; for d in $STOKER_INPUT_DIRS; do cd $d; grep -r . . | sort; done"))
+                .isEqualTo("./a/far:1\n./own:x\n./near:2\n");
+        assertThat(copiesOf(near)).isEmpty();
     }
 
     @Test
@@ -91,7 +98,7 @@ class InputsIT {
 
         completed(
                 "workers: 2, gpus: 2, dependencies: 'afterok:%s'".formatted(gang),
-                "cd $STOKER_INPUT_DIR && test $(cat both)$(cat r0)$(cat r1) = 001");
+                "cd $STOKER_INPUT_DIR && test $(cat both both.rank-1 r0 r1 | tr -cd 01) = 0101");
     }
 
     @Test
@@ -140,18 +147,45 @@ class InputsIT {
     }
 
     @Test
-    void deletedOutputsFailAReaderAndAreNamedToOtherJobs() throws IOException {
+    void aDeletedResultFailsItsReaderWhateverTheCommandNames() throws IOException {
         String job = completed(on("n1"), "echo 1 > $STOKER_OUTPUT_DIR/a");
-        shell().run("delete-outputs", job);
+        assertThat(shell().run("delete-outputs", job).code()).isZero();
+
+        Shell.Ran reader = submit(after(job, "n2"), "echo ran", "--wait");
+
+        assertThat(reader.code()).isNotZero();
+        assertThat(reader.err()).contains("is gone", "delete-outputs");
+    }
+
+    @Test
+    void aCopyEqualsItsOriginalAndIsMadeOnce() throws IOException {
+        String job =
+                completed(
+                        on("n1"),
+                        "cd $STOKER_OUTPUT_DIR; mkdir -m 750 d empty; echo 1 > d/f; ln d/f same; ln -s $PWD/d/f link; echo 2 > $(printf \"n\\351\"); chmod 510 d/f; echo 3 > holes; truncate -s 1T holes; touch -d 2020-01-02 d/f d");
+        String describe =
+                "cd $STOKER_INPUT_DIR; cat link; test $(stat -c %b holes) -lt 99; find . -mindepth 1 ! -type l -printf \"%p %m %T@\\n\" | sort | cat -v; stat -c \"%s %h\" holes same";
+
+        String copy = log(after(job, "n2"), describe);
+
+        assertThat(copy).isEqualTo(log(after(job, "n1"), describe)).contains("./nM-i 644", "2 2");
+        assertThat(log(after(job, "n2"), describe)).isEqualTo(copy);
+        assertThat(copiesOf(job)).hasSize(1);
+    }
+
+    @Test
+    void aChangedFileReachesNoReaderAndNoUser() throws IOException {
+        String job = completed(on("n1"), "echo good > $STOKER_OUTPUT_DIR/a");
+        TestWaits.await().until(() -> shell().run("job", job).out().contains("sealed: 1 file"));
+        Path file = data.resolve("n1/agent/outputs/" + job + "/a");
+        FileTime time = Files.getLastModifiedTime(file);
+        Files.setLastModifiedTime(Files.writeString(file, "evil\n"), time);
 
         for (String node : List.of("n1", "n2")) {
-            Shell.Ran reader = submit(after(job, node), "ls $STOKER_INPUT_DIR; true", "--wait");
-            assertThat(reader.code()).isEqualTo(126);
-            assertThat(reader.err()).contains("are not available", "delete-outputs");
-            assertThat(log(after(job, node), "echo ran"))
-                    .contains("delete-outputs")
-                    .endsWith("ran\n");
+            assertThat(submit(after(job, node), "true", "--wait").err()).contains("'a' was changed");
         }
+        assertThat(shell().run("cp", job + ":", "got").err()).contains("'a' was changed");
+        assertThat(folder.resolve("got/a")).doesNotExist();
     }
 
     @Test
@@ -169,7 +203,7 @@ class InputsIT {
 
         assertThat(reader.code()).isEqualTo(126);
         assertThat(reader.err()).contains("8 MiB that nodeOutputLimit allows");
-        assertThat(data.resolve("n2/agent/inputs/" + job)).isEmptyDirectory();
+        assertThat(copiesOf(job)).isEmpty();
     }
 
     @Test
@@ -178,10 +212,10 @@ class InputsIT {
             Shell shell = new Shell(folder).set("STOKER_SERVER", own.url());
             Files.writeString(
                     folder.resolve("write.yaml"),
-                    "{retries: 0, %s, run: 'exit 3'}".formatted(on("n2")));
+                    "{retries: 0, %s, run: 'touch $STOKER_OUTPUT_DIR/a; exit 3'}".formatted(on("n2")));
             Files.writeString(
                     folder.resolve("read.yaml"),
-                    "{dependencies: 'afterany:1', %s, run: 'test ! -e $STOKER_INPUT_DIR'}"
+                    "{dependencies: 'afterany:1', %s, run: 'test ! -e $STOKER_INPUT_DIR/a'}"
                             .formatted(on("n1")));
             shell.run("submit", "write.yaml", "--wait");
             own.loseSecond();
@@ -189,7 +223,7 @@ class InputsIT {
             TestWaits.await().until(() -> shell.run("nodes").out().contains("lost"));
 
             assertThat(shell.run("submit", "read.yaml", "--wait").code()).isZero();
-            assertThat(shell.run("logs", "2").out()).contains("node n2, which has them, is down");
+            assertThat(shell.run("logs", "2").out()).contains("is partial", "node n2");
         }
     }
 }

@@ -63,6 +63,7 @@ public sealed interface Command
                 IssuerUserCommand,
                 UserCommand,
                 SecretCommand,
+                ResultCommand,
                 PriceCommand,
                 RightSizeCommand,
                 UseCommand,
@@ -220,6 +221,7 @@ public sealed interface Command
     /// @param agoMillis the time since the exit; 0 for a prompt report, or when it is not known
     /// @param steppedAt when the leader last heard the attempt's progress rise, epoch ms; 0 for
     ///   never
+    /// @param wroteFiles whether its node may have files of the job's result
     record ReportWorkerExited(
             long at,
             long jobId,
@@ -227,10 +229,11 @@ public sealed interface Command
             int rank,
             WorkerExit exit,
             long agoMillis,
-            long steppedAt)
+            long steppedAt,
+            boolean wroteFiles)
             implements JobCommand {
         public ReportWorkerExited(long at, long jobId, long epoch, int rank, WorkerExit exit) {
-            this(at, jobId, epoch, rank, exit, 0, 0);
+            this(at, jobId, epoch, rank, exit, 0, 0, false);
         }
     }
 

@@ -7,6 +7,7 @@ import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.policy.PolicySettings;
 import io.stoker.model.queue.QueueSettings;
+import io.stoker.model.result.InputRules;
 import java.util.List;
 
 /// The newest feature that a command uses. What every served level has counts as `BASE`.
@@ -48,6 +49,13 @@ public final class RequiredFeature {
                     ClusterFeature.FAILED_JOBS_RESUME;
             case ServiceCommand.PutService c when c.spec().route().options().repeatsAll() ->
                     ClusterFeature.NAMED_ROUTE_RETRIES;
+            case ResultCommand.AcceptPartial _,
+                    ResultCommand.AddPlace _,
+                    ResultCommand.AwaitInput _,
+                    ResultCommand.DropPlace _,
+                    ResultCommand.ReportFiles _,
+                    ResultCommand.SealParts _ ->
+                    ClusterFeature.SEALED_RESULTS;
             case Command.PutSchedule _,
                     Command.SubmitJob _,
                     Command.SubmitWorkflow _,
@@ -157,6 +165,9 @@ public final class RequiredFeature {
         for (JobSpec job : CarriedJobs.of(command)) {
             if (!job.privateVariables().isEmpty()) {
                 return ClusterFeature.PRIVATE_VARIABLES;
+            }
+            if (InputRules.of(job).none()) {
+                return ClusterFeature.SEALED_RESULTS;
             }
             if (job.setupKey().isPresent()) {
                 return ClusterFeature.SETUP_KEYS;

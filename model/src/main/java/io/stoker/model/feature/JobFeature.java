@@ -9,7 +9,6 @@ import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.ReplicaTemplate;
-import io.stoker.model.ResultRules;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.NamedResources;
@@ -46,7 +45,7 @@ public enum JobFeature {
     ELASTIC("elastic", field(job -> job.elastic().active()), Capability.RESIZING),
     SECRETS("secrets", field(JobFeature::hasSecrets), Capability.SECRETS),
     INPUTS("dependencies", field(job -> !job.inputs().isEmpty()), Capability.RESULTS),
-    OUTPUTS("outputs", field(job -> !job.results().equals(ResultRules.NONE)), Capability.RESULTS),
+    OUTPUTS("outputs", field(job -> job.results().concernsOutputs()), Capability.RESULTS),
     MAP("map", field(JobFeature::mapsInputs), Capability.MAP),
     LOST_AFTER(
             "retries.lostAfter",

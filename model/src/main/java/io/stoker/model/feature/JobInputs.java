@@ -4,21 +4,20 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.Realm;
 
-/// Whether a job uses the outputs of the jobs that it has waited for.
+/// Which jobs have outputs, and read those of others.
 public final class JobInputs {
 
     private JobInputs() {}
 
-    /// A script from Slurm depends on other jobs without reading their outputs, unless it says so.
-    public static boolean mayRead(JobSpec job) {
+    /// {@return the guess by which release 0.5.0 preferred the nodes of a job's inputs}
+    public static boolean wasTakenToRead(JobSpec job) {
         return !job.inputs().isEmpty()
                 && (!(job.workload() instanceof Workload.Script)
                         || !job.environment().containsKey("SLURM_SUBMIT_DIR")
                         || namesVariable(job));
     }
 
-    /// {@return whether the job's own command shows that it reads them}
-    public static boolean namesVariable(JobSpec job) {
+    private static boolean namesVariable(JobSpec job) {
         return switch (job.workload()) {
             case Workload.Script script -> namesVariable(script.text());
             case Workload.Exec exec -> exec.argv().stream().anyMatch(JobInputs::namesVariable);

@@ -100,6 +100,7 @@ public record JobImage(
         return !heldBy.isEmpty()
                 || pausedUntil != 0
                 || !spec.dependencies().isNone()
+                || spec.results().inputs().awaited() != 0
                 || PodJob.waits(spec);
     }
 

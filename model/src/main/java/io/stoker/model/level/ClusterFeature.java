@@ -129,6 +129,7 @@ public enum ClusterFeature {
     STRICT_SHELL(18),
     FAILED_JOBS_RESUME(18, "requeues that resume failed jobs"),
     SETUP_KEYS(18, "jobs with setupKey"),
+    SEALED_RESULTS(18),
     JOB_ACCOUNTS(18);
 
     private final int level;

@@ -8,6 +8,7 @@ import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.node.NodeLease;
+import io.stoker.model.result.ResultStart;
 import java.util.List;
 
 /// What the leader tells a node to do. Orders may arrive twice; the epoch makes them safe to
@@ -196,7 +197,7 @@ public sealed interface Order {
         }
     }
 
-    /// What a worker must know about checkpoints when it starts.
+    /// What a worker must know about checkpoints and earlier files when it starts.
     ///
     /// @param path the newest whole checkpoint of its job, empty for none
     /// @param node name of the node that reported it
@@ -212,9 +213,10 @@ public sealed interface Order {
             long saveMillis,
             long failureMillis,
             long submittedAt,
-            long discardedEpoch) {
+            long discardedEpoch,
+            ResultStart result) {
 
         /// Nothing is known.
-        public static final Recovery NONE = new Recovery("", "", -1, 0, 0, 0, 0);
+        public static final Recovery NONE = new Recovery("", "", -1, 0, 0, 0, 0, ResultStart.FIRST);
     }
 }

@@ -6,11 +6,11 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
+import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -18,14 +18,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /// Unpacks what an [ArchiveWriter] wrote, and does not trust it: an entry is made only in a folder
@@ -48,6 +51,15 @@ public final class ArchiveReader {
 
     private final Map<String, String> links = new LinkedHashMap<>();
     private final byte[] buffer = new byte[256 << 10];
+    private final Map<Path, FileTime> folderTimes = new HashMap<>();
+
+    /// Where the files with a time were put, which may get further names.
+    private final Map<String, Path> timedFiles = new HashMap<>();
+
+    // Of the entry that is being read.
+    private Optional<FileTime> time = Optional.empty();
+    private boolean sparse;
+
     private long keptChars;
     private int files;
     private long bytes;
@@ -76,15 +88,25 @@ public final class ArchiveReader {
             for (int kind = in.readUnsignedByte();
                     kind != ArchiveWriter.END;
                     kind = in.readUnsignedByte()) {
+                if (kind == ArchiveWriter.DETAILS) {
+                    time = Optional.of(FileTime.from(in.readLong(), TimeUnit.NANOSECONDS));
+                    sparse = in.readBoolean();
+                    kind = in.readUnsignedByte();
+                }
                 if (++entries > ArchiveWriter.MAX_ENTRIES) {
                     throw tooMany();
                 }
                 entry(kind, in.readUTF(), entries == 1, target);
+                time = Optional.empty();
+                sparse = false;
             }
             for (Map.Entry<String, String> link : links.entrySet()) {
                 link(
                         target.resolve(link.getKey()),
                         target.getFileSystem().getPath(link.getValue()));
+            }
+            for (Map.Entry<Path, FileTime> folder : folderTimes.entrySet()) {
+                rights.run(() -> Files.setLastModifiedTime(folder.getKey(), folder.getValue()));
             }
             return new Totals(files, bytes, List.copyOf(notes));
         } catch (EOFException early) {
@@ -117,8 +139,13 @@ public final class ArchiveReader {
                                 : Files.createDirectory(
                                         place, FileModes.attributes(place, mode | 0700)));
                 folders.put(path, local);
+                time.ifPresent(one -> folderTimes.put(place, one));
             }
-            case ArchiveWriter.FILE -> file(place, mode);
+            case ArchiveWriter.FILE -> {
+                file(place, mode);
+                time.ifPresent(_ -> timedFiles.put(path, place));
+            }
+            case ArchiveWriter.HARD_LINK -> hardLink(place, in.readUTF());
             case ArchiveWriter.LINK -> {
                 String to = in.readUTF();
                 keep(path + to);
@@ -172,21 +199,10 @@ public final class ArchiveReader {
                 place.resolveSibling(
                         ".stoker-" + Long.toHexString(ThreadLocalRandom.current().nextLong()));
         requireNoFolder(place);
-        try (SeekableByteChannel file =
-                rights.run(() ->
-                        Files.newByteChannel(
-                                part,
-                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                FileModes.attributes(part, mode)))) {
-            OutputStream out = Channels.newOutputStream(file);
-            for (long left = size; left > 0; left -= buffer.length) {
-                int count = (int) Math.min(left, buffer.length);
-                in.readFully(buffer, 0, count);
-                if (count == size) {
-                    out.write(smallFiles.apply(place, Arrays.copyOf(buffer, count)));
-                } else {
-                    out.write(buffer, 0, count);
-                }
+        try {
+            content(part, place, mode, size);
+            if (time.isPresent()) {
+                rights.run(() -> Files.setLastModifiedTime(part, time.get()));
             }
             rights.run(() -> Files.move(part, place, StandardCopyOption.ATOMIC_MOVE));
         } catch (IOException failed) {
@@ -195,6 +211,43 @@ public final class ArchiveReader {
         }
         files++;
         bytes += size;
+    }
+
+    private void content(Path part, Path place, int mode, long size) throws IOException {
+        try (SeekableByteChannel file =
+                rights.run(() ->
+                        Files.newByteChannel(
+                                part,
+                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                                FileModes.attributes(part, mode)))) {
+            for (long left = size; left > 0; left -= buffer.length) {
+                int count = (int) Math.min(left, buffer.length);
+                in.readFully(buffer, 0, count);
+                ByteBuffer bytes = count == size
+                        ? ByteBuffer.wrap(smallFiles.apply(place, Arrays.copyOf(buffer, count)))
+                        : ByteBuffer.wrap(buffer, 0, count);
+                SparseFiles.write(file, size - left, bytes, sparse);
+            }
+            if (sparse) {
+                SparseFiles.extend(file, size);
+            }
+        }
+    }
+
+    private void hardLink(Path place, String firstPath) throws IOException {
+        if (!(timedFiles.get(firstPath) instanceof Path first)) {
+            throw new IOException("'%s': expected a file that came before".formatted(firstPath));
+        }
+        requireNoFolder(place);
+        rights.run(() -> {
+            Files.deleteIfExists(place);
+            try {
+                return Files.createLink(place, first);
+            } catch (FileSystemException noHardLinks) {
+                return Files.copy(first, place, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        });
+        files++;
     }
 
     private void link(Path place, Path to) throws IOException {

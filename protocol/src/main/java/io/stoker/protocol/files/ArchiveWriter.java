@@ -34,6 +34,12 @@ public final class ArchiveWriter {
     static final int FILE = 2;
     static final int LINK = 3;
 
+    /// Before an entry of a result: `time:8 | sparse:1`, with its time of change in nanoseconds.
+    static final int DETAILS = 4;
+
+    /// A further name of a result's file; it adds the path of the first.
+    static final int HARD_LINK = 5;
+
     private final DataOutputStream out;
     private final FileRights rights;
     private Filter filter;

@@ -19,10 +19,10 @@ import java.util.Set;
 
 /// A folder whose entries are opened relative to it where the system can, so that a link which
 /// replaces it meanwhile is not followed. Windows cannot, and opens them by their paths.
-record OpenFolder(Path path, DirectoryStream<Path> entries) implements Closeable {
+public record OpenFolder(Path path, DirectoryStream<Path> entries) implements Closeable {
 
     /// Only a user's own files may be read by their paths.
-    static OpenFolder of(Path path, FileRights rights) throws IOException {
+    public static OpenFolder of(Path path, FileRights rights) throws IOException {
         DirectoryStream<Path> entries = rights.run(() -> Files.newDirectoryStream(path));
         if (entries instanceof SecureDirectoryStream<Path> || rights == FileRights.OWN) {
             return new OpenFolder(path, entries);
@@ -31,7 +31,7 @@ record OpenFolder(Path path, DirectoryStream<Path> entries) implements Closeable
         throw new IOException("this operating system cannot read folders without following links");
     }
 
-    BasicFileAttributes attributes(Path name) throws IOException {
+    public BasicFileAttributes attributes(Path name) throws IOException {
         if (!FileModes.supported(path)) {
             return Files.readAttributes(
                     path.resolve(name), BasicFileAttributes.class, NOFOLLOW_LINKS);
@@ -43,7 +43,7 @@ record OpenFolder(Path path, DirectoryStream<Path> entries) implements Closeable
                         path.resolve(name), PosixFileAttributes.class, NOFOLLOW_LINKS);
     }
 
-    OpenFolder folder(Path name) throws IOException {
+    public OpenFolder folder(Path name) throws IOException {
         return new OpenFolder(
                 path.resolve(name),
                 entries instanceof SecureDirectoryStream<Path> secure
@@ -51,7 +51,7 @@ record OpenFolder(Path path, DirectoryStream<Path> entries) implements Closeable
                         : Files.newDirectoryStream(path.resolve(name)));
     }
 
-    SeekableByteChannel file(Path name) throws IOException {
+    public SeekableByteChannel file(Path name) throws IOException {
         Set<OpenOption> options = Set.of(StandardOpenOption.READ, NOFOLLOW_LINKS);
         return entries instanceof SecureDirectoryStream<Path> secure
                 ? secure.newByteChannel(name, options)

@@ -13,6 +13,7 @@ import io.stoker.model.command.PodCommand;
 import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RecoveryCommand;
+import io.stoker.model.command.ResultCommand;
 import io.stoker.model.command.RightSizeCommand;
 import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
@@ -72,13 +73,11 @@ final class CommandRules {
             case Command.ScaleJob c -> job(who, c.jobId());
             case Command.SetDependencies c -> job(who, c.jobId());
             case Command.AskCheckpoint c -> job(who, c.jobId());
+            case ResultCommand.AcceptPartial c -> job(who, c.jobId());
             case Command.PutSchedule c -> {
                 schedule(who, c.schedule().name());
                 if (!onlyPauses(c.schedule())) {
                     submit(who, c.schedule().job());
-                    c.schedule().job().inputs().stream()
-                            .filter(id -> views.anyJob(id).isEmpty())
-                            .forEach(id -> unknownInput(who, id));
                 }
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
@@ -122,6 +121,7 @@ final class CommandRules {
                     UserCommand.SetUserGroups _,
                     RightSizeCommand _,
                     UseCommand _,
+                    ResultCommand _,
                     PodCommand _,
                     RecoveryCommand _,
                     PoolCommand.UpdatePool _,
@@ -193,26 +193,6 @@ final class CommandRules {
             throw new NotAllowedException(
                     "user: %s cannot submit as another user, found %s; leave it out"
                             .formatted(name(who), spec.user()));
-        }
-        for (long id : spec.inputs()) {
-            Optional<JobImage> left = views.anyJob(id);
-            // The state refuses a condition on an unknown job by itself.
-            if (left.isEmpty() && !spec.dependencies().endedJobs().contains(id)) {
-                unknownInput(who, id);
-            }
-            if (left.isPresent() && !who.reads(left.get())) {
-                throw new NotAllowedException(
-                        "inputs: only %2$s and operators may read the outputs of job %1$d"
-                                .formatted(id, left.get().spec().user()));
-            }
-        }
-    }
-
-    /// Anybody's job may get that number later.
-    private static void unknownInput(Identity who, long id) {
-        if (!who.everywhere() || !who.role().includes(AccessRole.OPERATOR)) {
-            throw new NotAllowedException(
-                    "dependencies: job %d is not known here; name a job that exists".formatted(id));
         }
     }
 

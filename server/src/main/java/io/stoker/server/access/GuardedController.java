@@ -180,6 +180,12 @@ public final class GuardedController implements Controller {
     /// to the jobs of others.
     @Override
     public CompletableFuture<Duplex> tunnel(TunnelRequest request) {
+        requireAccess(request);
+        return all.tunnel(request);
+    }
+
+    @Override
+    public void requireAccess(TunnelRequest request) {
         Identity who = caller.identity();
         Guests.refuse(who, "access to a job's processes and files");
         JobImage job =
@@ -200,7 +206,6 @@ public final class GuardedController implements Controller {
                     "only %s and administrators of the cluster may enter job %d"
                             .formatted(job.spec().user(), job.id()));
         }
-        return all.tunnel(request);
     }
 
     /// Whoever may cancel a job may signal it.

@@ -17,6 +17,7 @@ import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
+import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
@@ -35,6 +36,7 @@ import io.stoker.model.power.PowerBudget;
 import io.stoker.model.queue.InheritedSetting;
 import io.stoker.model.queue.QueueAdmission;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.result.JobResult;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.service.Service;
 import io.stoker.scheduler.CycleReport;
@@ -149,6 +151,7 @@ final class GuardedViews implements Views {
             }
             case AccessEvent _,
                     Event.UsageChanged _,
+                    ResultChanged _,
                     IssuerUserEvent _,
                     UserEvent _,
                     SecretEvent _ ->
@@ -295,6 +298,10 @@ final class GuardedViews implements Views {
 
     @Override
     public <T extends Resource> Optional<T> resource(String kind, Object id, Class<T> type) {
+        if (kind.equals(JobResult.KIND)) {
+            // There are too many to list, and a job's own route has checked who may see it.
+            return all.resource(kind, id, type);
+        }
         return resources(kind, type).stream()
                 .filter(one -> one.subject().id().equals(id.toString()))
                 .findAny();

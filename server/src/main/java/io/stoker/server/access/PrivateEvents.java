@@ -5,6 +5,7 @@ import io.stoker.model.event.CheckpointsDiscarded;
 import io.stoker.model.event.DecommissionEvent;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.FailingNodesChanged;
+import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.IssuerUserEvent;
 import io.stoker.model.event.JobNumbersSkipped;
 import io.stoker.model.event.NodeFaultEvent;
@@ -13,6 +14,7 @@ import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
 import io.stoker.model.event.ReplacementEvent;
+import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
@@ -74,6 +76,7 @@ final class PrivateEvents {
                     AccessEvent.KeyChanged _,
                     AccessEvent.SigningKeySet _,
                     Event.UsageChanged _,
+                    ResultChanged _,
                     IssuerUserEvent.IssuerUserLinked _,
                     IssuerUserEvent.IssuerUserUnlinked _,
                     UserEvent.UserGroupsChanged _,
@@ -134,6 +137,7 @@ final class PrivateEvents {
                     CheckpointsDiscarded _,
                     Event.StragglerFound _,
                     UseEvent _,
+                    InputAwaited _,
                     Event.AllocationReleased _,
                     Event.JobRequeued _,
                     Event.JobForgotten _ ->

@@ -33,6 +33,7 @@ import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
 import io.stoker.protocol.proto.ImagePulled;
+import io.stoker.protocol.proto.JobFolders;
 import io.stoker.protocol.proto.PlannedStop;
 import io.stoker.protocol.proto.Refused;
 import io.stoker.protocol.proto.Register;
@@ -134,7 +135,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 case LINES -> endpoint.answered(message.getLines());
                 case GANG_WORD -> endpoint.passOn(protocol.nodeId(), message.getGangWord());
                 case CHECKPOINTS_KEPT -> kept(message.getCheckpointsKept());
-                case JOB_FOLDERS -> folders(message.getJobFolders().getJobIdsList());
+                case JOB_FOLDERS -> folders(message.getJobFolders());
+                case WROTE_FILES -> reports.wroteFiles(message.getWroteFiles());
                 case SLURM_ASK -> endpoint.asked(protocol.nodeId(), this, message.getSlurmAsk());
                 case MESSAGE_NOT_SET ->
                         end("empty_message", "a message of a kind this controller does not know");
@@ -456,9 +458,12 @@ final class AgentSession implements StreamObserver<FromAgent> {
         }
     }
 
-    private void folders(List<Long> jobs) {
+    private void folders(JobFolders listed) {
         if (protocol.nodeId() != AgentProtocol.NOT_REGISTERED && shell.views().ready()) {
-            var ended = EndedJobs.newBuilder().addAllJobs(Unneeded.among(jobs, shell.views()));
+            if (listed.hasResults()) {
+                endpoint.listed(protocol.nodeId(), listed.getResults().getJobIdsList());
+            }
+            var ended = EndedJobs.newBuilder().addAllJobs(Unneeded.among(listed.getJobIdsList(), shell.views()));
             send(
                     ToAgent.newBuilder()
                             .setEndedJobs(ended.setNowMillis(System.currentTimeMillis()))

@@ -42,6 +42,7 @@ import io.stoker.server.port.NodeLogs;
 import io.stoker.server.port.ScriptCommands;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
+import io.stoker.server.result.ResultKeeper;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Peer;
 import io.stoker.server.trust.Refusals;
@@ -105,6 +106,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final RackGroups racks;
     private final Refusals refusals;
     private volatile Optional<Uploads> uploads = Optional.empty();
+    private volatile Optional<ResultKeeper> results = Optional.empty();
     private final LongAdder directHeartbeats = new LongAdder();
     private final LongAdder carriedHeartbeats = new LongAdder();
     private volatile List<String> controllers = List.of();
@@ -223,9 +225,14 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         return tunnels.accept(toAgent);
     }
 
-    /// Sets where nodes get the uploads of their jobs.
-    public void serve(Uploads kept) {
+    /// Sets where nodes get the uploads and inputs of their jobs, and who keeps track of results.
+    public void serve(Uploads kept, ResultKeeper keeper) {
         uploads = Optional.of(kept);
+        results = Optional.of(keeper);
+    }
+
+    void listed(int nodeId, List<Long> resultFolders) {
+        results.ifPresent(keeper -> keeper.listed(nodeId, resultFolders));
     }
 
     @Override

@@ -165,7 +165,10 @@ final class OrderWire {
                                 .setSaveMillis(o.recovery().saveMillis())
                                 .setFailureMillis(o.recovery().failureMillis())
                                 .setSubmittedAt(o.recovery().submittedAt())
-                                .setDiscardedEpoch(o.recovery().discardedEpoch()));
+                                .setDiscardedEpoch(o.recovery().discardedEpoch())
+                                .setRun(o.recovery().result().run())
+                                .setHasEarlierFiles(o.recovery().result().hasEarlierFiles())
+                                .addAllEmptyInputs(o.recovery().result().emptyInputs()));
     }
 
     private static GangMembership.Builder membership(Membership m) {

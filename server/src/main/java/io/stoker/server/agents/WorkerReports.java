@@ -4,18 +4,27 @@ import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.command.Command;
+import io.stoker.model.command.ResultCommand;
+import io.stoker.model.image.AttemptImage;
+import io.stoker.model.image.JobImage;
+import io.stoker.model.image.NodeImage;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.measure.WorkerTotal;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.Place;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.UseCodec;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.CheckpointSeen;
+import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.WorkerExited;
 import io.stoker.protocol.proto.WorkerStarted;
+import io.stoker.server.result.ResultViews;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Peer;
 import io.stoker.server.view.JobProgress;
+import io.stoker.server.view.Views;
 import io.stoker.trust.Holder;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +81,35 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                 at -> new Command.ReportWorkerStarted(at, m.getJobId(), m.getEpoch(), m.getRank()));
     }
 
+    /// The agent repeats it, so one that the record has already costs no command.
+    void wroteFiles(RunningWorker m) {
+        Views views = shell.views();
+        Optional<AttemptImage> attempt =
+                views.job(m.getJobId()).flatMap(JobImage::liveAttempt).filter(live -> live.epoch() == m.getEpoch());
+        Optional<NodeImage> node = views.node(protocol.nodeId());
+        if (attempt.isEmpty()
+                || node.isEmpty()
+                || !views.has(ClusterFeature.SEALED_RESULTS)
+                || elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
+            return;
+        }
+        Place disk = Place.of(node.get().id(), node.get().spec());
+        int rank = attempt.get().roster().rankOf(m.getRank());
+        boolean known =
+                new ResultViews(views).record(m.getJobId()).stream()
+                        .flatMap(JobResult::parts)
+                        .anyMatch(part ->
+                                part.id().attempt() == attempt.get().number()
+                                        && part.isOriginalAt(disk)
+                                        && (!disk.isNodeDisk() || part.ranks().contains(rank)));
+        if (!known) {
+            new ShellController(shell)
+                    .propose(
+                            at -> new ResultCommand.ReportFiles(at, m.getJobId(), m.getEpoch(), m.getRank(), List.of()),
+                            (_, _) -> {});
+        }
+    }
+
     void exited(WorkerExited m) throws MalformedException {
         if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
             return;
@@ -97,11 +135,12 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                         m.getMemoryKill());
         long ago = AgentProtocol.exitAgoMillis(m.getAgoMillis());
         long steppedAt = steppedAt(m.getJobId(), m.getEpoch());
+        boolean wrote = !m.getWroteNothing() && !m.getRefused() && shell.views().has(ClusterFeature.SEALED_RESULTS);
         protocol.report(
                 m.getReport(),
                 at ->
                         new Command.ReportWorkerExited(
-                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit, ago, steppedAt));
+                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit, ago, steppedAt, wrote));
     }
 
     private long steppedAt(long jobId, long epoch) {

@@ -201,7 +201,7 @@ public final class HttpFaces implements AutoCloseable {
                         jobs,
                         new TaskRoutes(guarded.views()),
                         new LogRoutes(guarded),
-                        new TunnelRoutes(guarded, tokens::stillLetsIn),
+                        new TunnelRoutes(guarded, whole, tokens::stillLetsIn),
                         uploads,
                         new EstimateRoutes(guarded, turns),
                         new WhatIfRoutes(guarded, whatIf),

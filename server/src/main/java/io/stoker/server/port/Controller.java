@@ -6,6 +6,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.command.Command;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.image.StateImage;
+import io.stoker.server.result.store.ObjectStore;
 import io.stoker.server.secret.VariableCipher;
 import io.stoker.server.view.NotifyRules;
 import io.stoker.server.view.Views;
@@ -86,6 +87,14 @@ public interface Controller extends JobSignals {
 
     /// Connects to a worker's agent. The caller closes the connection.
     CompletableFuture<Duplex> tunnel(TunnelRequest request);
+
+    /// Refuses a caller who may not open this tunnel.
+    default void requireAccess(TunnelRequest request) {}
+
+    /// {@return where results are kept beyond the nodes' disks; empty for a caller of the API}
+    default Optional<ObjectStore> resultStore() {
+        return Optional.empty();
+    }
 
     /// {@return the journal in numbers}
     JournalStats journalStats();

@@ -27,6 +27,7 @@ import io.stoker.server.port.ResourceVersions;
 import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
+import io.stoker.server.result.store.ObjectStore;
 import io.stoker.server.secret.LostKeyHolds;
 import io.stoker.server.secret.VariableCipher;
 import io.stoker.server.view.NotifyRules;
@@ -67,6 +68,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private final ViewStore views;
     private final Optional<History> history;
     private final LeaderLookout lookout;
+    private volatile Optional<ObjectStore> resultStore = Optional.empty();
     private volatile NotifyRules notifyRules = NotifyRules.NONE;
     private volatile Optional<SiteAdmission> siteAdmission = Optional.empty();
     private volatile Optional<VariableCipher> cipher = Optional.empty();
@@ -293,6 +295,15 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
 
     public void notifyRules(NotifyRules rules) {
         notifyRules = rules;
+    }
+
+    public void resultStore(Optional<ObjectStore> store) {
+        resultStore = store;
+    }
+
+    @Override
+    public Optional<ObjectStore> resultStore() {
+        return resultStore;
     }
 
     @Override

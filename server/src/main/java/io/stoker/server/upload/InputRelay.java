@@ -8,11 +8,13 @@ import io.stoker.model.edge.Frames;
 import io.stoker.model.feature.JobInputs;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.node.NodeState;
+import io.stoker.model.result.JobResult;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.InputOffer;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.TunnelRequest;
+import io.stoker.server.result.ResultViews;
 import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -23,8 +25,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Passes the outputs of a job from its nodes to a node where a job starts that waited for it. The
-/// frames are those of [InputOffer]. The right to read them was checked at that job's submission.
+/// Passes the outputs of a job to an agent of release 0.5.0, while a cluster is being upgraded. The
+/// frames are those of [InputOffer].
 final class InputRelay {
     private static final int MAX_SENDING = 16;
 
@@ -49,6 +51,7 @@ final class InputRelay {
                         .filter(id -> id.toString().equals(number))
                         .findFirst()
                         .flatMap(views::anyJob)
+                        .filter(job -> job.spec().user().equals(reader.user()))
                         .orElseThrow(() -> new IOException("the controller does not know the job"));
         InputParts found = InputParts.of(views, input, reader);
         JobImage source = found.source();
@@ -161,7 +164,7 @@ final class InputRelay {
     /// No attempt has epoch 0, so the node adds nothing from a worker's working directory.
     private Duplex open(InputParts.Part part) throws IOException {
         JobImage job = part.job();
-        String argument = String.join("\0", job.spec().user(), InputParts.folder(job), "");
+        String argument = String.join("\0", job.spec().user(), JobResult.folder(InputParts.folder(job), new ResultViews(controller.views()).of(job).current().number()), "");
         try {
             return controller
                     .tunnel(new TunnelRequest(part.nodeId(), job.id(), 0, 0, "files", argument))

@@ -7,11 +7,13 @@ import io.stoker.model.image.WorkerImage;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.protocol.result.Exchange;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.access.LocalTokens;
 import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.Members;
+import io.stoker.server.result.ResultRelay;
 import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -44,6 +46,7 @@ public final class Uploads implements AutoCloseable {
     private final Thread sweeper;
     private final UploadOwner owner;
     private final InputRelay inputs;
+    private final ResultRelay results;
     private final OtherControllers others;
     private final Semaphore sending = new Semaphore(MAX_SENDING, true);
 
@@ -51,6 +54,7 @@ public final class Uploads implements AutoCloseable {
         this.controller = controller;
         this.others = others;
         this.inputs = new InputRelay(controller);
+        this.results = new ResultRelay(controller);
         this.owner = new UploadOwner(folder);
         this.store = new UploadStore(folder, UploadStore.Limits.DEFAULT, this::needed);
         this.sweeper = Thread.startVirtualThread(this::sweep);
@@ -152,7 +156,7 @@ public final class Uploads implements AutoCloseable {
 
     /// Answers a node's `START` with a job's number: by `READY` and the chunks, or by `END` with
     /// the addresses of all controllers when the upload is not here. With further words, the node
-    /// asks for an input of that job.
+    /// asks for results that this job needs.
     ///
     /// @param node its name by its certificate; empty without TLS
     public void serve(Duplex connection, Optional<String> node, List<String> controllers) {
@@ -161,7 +165,9 @@ public final class Uploads implements AutoCloseable {
                 List<String> words = ChunkSender.expect(frames, Frames.Type.START).words();
                 JobSpec job = job(words.getFirst(), node);
                 Optional<UploadStore.Key> key = NeededUploads.key(job);
-                if (words.size() > 2) {
+                if (words.size() == 2 && words.get(1).equals(Exchange.KIND)) {
+                    results.serve(new Exchange(frames), Long.parseLong(words.getFirst()), isOn(node));
+                } else if (words.size() > 2) {
                     inputs.serve(frames, job, words.get(1), node.orElse(words.get(2)));
                 } else if (key.isPresent() && store.touch(key.get())) {
                     frames.write(Frames.Type.READY);
@@ -188,14 +194,15 @@ public final class Uploads implements AutoCloseable {
         }
     }
 
+    private Predicate<WorkerImage> isOn(Optional<String> node) {
+        return worker ->
+                node.isEmpty()
+                        || controller.views().node(worker.allocation().nodeId()).map(one -> one.spec().name()).equals(node);
+    }
+
     private JobSpec job(String number, Optional<String> node) throws IOException {
         Views views = controller.views();
-        Predicate<WorkerImage> asks =
-                worker ->
-                        node.isEmpty()
-                                || views.node(worker.allocation().nodeId())
-                                        .map(one -> one.spec().name())
-                                        .equals(node);
+        Predicate<WorkerImage> asks = isOn(node);
         return Optional.of(number)
                 .filter(text -> text.matches("\\d{1,18}"))
                 .flatMap(text -> views.job(Long.parseLong(text)))

@@ -1,11 +1,13 @@
 package io.stoker.server.view;
 
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.JobSpec;
 import io.stoker.model.access.JobAccounts;
 import io.stoker.model.access.UserId;
 import io.stoker.model.event.AccessEvent;
+import io.stoker.model.event.CheckpointsDiscarded;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PodEvent;
@@ -29,6 +31,7 @@ import io.stoker.model.power.PowerBudget;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.result.JobResult;
 import io.stoker.model.service.HeldName;
 import io.stoker.model.service.Service;
 import io.stoker.scheduler.running.QueueUse;
@@ -45,6 +48,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongConsumer;
 
 /// Images of the replicated state. Events mark what they touch, and [#update] renews that. Written
 /// by the brain's thread; [ViewStore] reads the fields on any thread.
@@ -63,6 +67,7 @@ final class StateImages {
     volatile PolicySpec policy = PolicySpec.EMPTY_JOURNAL;
     volatile AccessBook access = AccessBook.of(AccessImage.NONE);
     volatile GeneratorSpec generator = GeneratorSpec.OFF;
+    
     volatile long index;
     volatile int featureLevel = FeatureLevel.FIRST;
     private final Map<String, Map<String, Resource>> resources = new ConcurrentHashMap<>();
@@ -81,7 +86,11 @@ final class StateImages {
     private boolean touchedPower;
     private boolean touchedAccess;
 
-    StateImages(ClusterState state, StateImage image) {
+    /// Hears of each job whose result is shown anew.
+    private final LongConsumer resultListener;
+
+    StateImages(ClusterState state, StateImage image, LongConsumer resultListener) {
+        this.resultListener = resultListener;
         powerBudgets = image.powerBudgets();
         image.allResources()
                 .forEach(one -> ofKind(one.subject().kind()).put(one.subject().id(), one));
@@ -142,6 +151,7 @@ final class StateImages {
     private void touchMigrated() {
         touchedQueues.addAll(queues.keySet());
         touchedJobs.addAll(jobs.keySet());
+        jobs.keySet().forEach(id -> touchedResources.add(Subject.of(JobResult.KIND, id)));
         resources
                 .values()
                 .forEach(kind -> kind.values().forEach(one -> touchedResources.add(one.subject())));
@@ -149,6 +159,9 @@ final class StateImages {
 
     private void touchJob(Event.JobEvent event, ClusterState state) {
         touchedJobs.add(event.jobId());
+        if (!state.results().isEmpty() || event instanceof Event.JobForgotten) {
+            touchResult(event);
+        }
         switch (event) {
             case Event.GangPlaced e -> {
                 if (state.jobs().get(e.jobId()) instanceof Job job
@@ -182,6 +195,15 @@ final class StateImages {
                 touchedNodes.add(state.nodeOf(e.jobId(), e.epoch(), e.rank()));
             }
             default -> {}
+        }
+    }
+
+    /// These events end or begin a run, or let its folders be sealed.
+    private void touchResult(Event.JobEvent event) {
+        if (event instanceof Event.JobFinished || event instanceof Event.AllocationReleased || event instanceof Event.JobReopened
+                || event instanceof CheckpointsDiscarded
+                || event instanceof Event.JobForgotten && ofKind(JobResult.KIND).containsKey(Long.toString(event.jobId()))) {
+            touchedResources.add(Subject.of(JobResult.KIND, event.jobId()));
         }
     }
 
@@ -231,18 +253,37 @@ final class StateImages {
 
     /// Readers take no lock, so what is named comes before what names it: a job before its service.
     void update(ClusterState state) {
+        touchedResources.stream()
+                .filter(subject -> subject.kind().equals(JobResult.KIND))
+                .forEach(subject -> show(subject, state));
         showUsers(state);
         showSettings(state);
         showJobs(state);
         showNodes(state);
         showFaults(state);
         showHeldNames(state);
+        dropOldResults(state);
         for (Subject subject : touchedResources) {
-            ofKind(subject.kind())
-                    .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
+            if (!subject.kind().equals(JobResult.KIND)) {
+                show(subject, state);
+            } else if (ofKind(JobResult.KIND).containsKey(subject.id())) {
+                resultListener.accept(Long.parseLong(subject.id()));
+            }
         }
         touchedResources.clear();
         index = state.appliedIndex();
+    }
+
+    private void show(Subject subject, ClusterState state) {
+        ofKind(subject.kind()).compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
+    }
+
+    /// No event names the records that the state drops at its limit.
+    private void dropOldResults(ClusterState state) {
+        if (state.results().size() >= Limits.RESULTS_KEPT
+                && ofKind(JobResult.KIND).size() > state.results().size() + Limits.RESULTS_KEPT / 100) {
+            ofKind(JobResult.KIND).keySet().removeIf(id -> !state.results().containsKey(Long.valueOf(id)));
+        }
     }
 
     /// No event names them: they change with services.

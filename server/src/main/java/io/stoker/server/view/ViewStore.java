@@ -11,6 +11,7 @@ import io.stoker.model.access.User;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.edge.RetryLock;
 import io.stoker.model.event.Event;
+import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.generator.GeneratorSpec;
@@ -53,6 +54,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -77,6 +79,7 @@ public final class ViewStore implements Views {
             new ConcurrentSkipListMap<>();
     private final CheckpointCopies copies = new CheckpointCopies();
     private final DecisionBook decisions = new DecisionBook();
+    private volatile LongConsumer resultListener = _ -> {};
     private volatile Optional<CycleReport> lastCycle = Optional.empty();
     private volatile Map<String, ScalingStatus> scaling = Map.of();
     private volatile HealthStatus health = HealthStatus.OFF;
@@ -91,7 +94,7 @@ public final class ViewStore implements Views {
     private final List<Effect.Publish> events = new ArrayList<>();
 
     public ViewStore(ClusterState state) {
-        shown = new StateImages(state, state.image());
+        shown = new StateImages(state, state.image(), id -> resultListener.accept(id));
     }
 
     /// Forgets everything and shows `state` instead.
@@ -99,7 +102,7 @@ public final class ViewStore implements Views {
     /// @param image that the state was restored from
     public void reset(ClusterState state, StateImage image) {
         decisions.clear();
-        shown = new StateImages(state, image);
+        shown = new StateImages(state, image, id -> resultListener.accept(id));
         waiters.wakeAll();
     }
 
@@ -111,7 +114,7 @@ public final class ViewStore implements Views {
             return;
         }
         shown.touch(event, state);
-        if (event instanceof Event.UsageChanged || event instanceof UseEvent.UseRecorded) {
+        if (event instanceof Event.UsageChanged || event instanceof ResultChanged || event instanceof UseEvent.UseRecorded) {
             return;
         }
         events.add(new Effect.Publish(atIndex, at, event));
@@ -126,6 +129,11 @@ public final class ViewStore implements Views {
             Ranks ranks = Ranks.of(this, e.jobId(), e.epoch());
             e.leaving().forEach(member -> progress.forget(e.jobId(), ranks.rank(member)));
         }
+    }
+
+    /// Sets who hears, on the brain's thread, of each job whose result the views may show changed.
+    public void watchResults(LongConsumer listener) {
+        resultListener = listener;
     }
 
     private void forgetNode(int id) {

@@ -11,6 +11,7 @@ import io.stoker.model.pending.PendingReason;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.result.InputRules;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.Map;
@@ -34,6 +35,9 @@ public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec>
         }
         if (PodJob.waits(job.spec())) {
             return PodJob.waitReason(job.spec()).orElseThrow();
+        }
+        if (InputRules.of(job.spec()).awaited() != 0) {
+            return InputRules.waitReason(job.spec()).orElseThrow();
         }
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause().isPresent();
@@ -77,10 +81,7 @@ public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec>
         return job.state() == JobState.PENDING
                 && job.tasks().isEmpty()
                 && job.spec().task().isEmpty()
-                && job.heldBy().isEmpty()
-                && !PodJob.waits(job.spec())
-                && job.pausedUntil() == 0
-                && job.spec().dependencies().isNone()
+                && !job.blocked()
                 && job.claim().isEmpty()
                 && stopping(job) == 0;
     }

@@ -40,7 +40,7 @@ class CatchUpTest {
                         new Command.CommitPlan(1_000, new Plan(List.of(gang))),
                         new Command.ReportWorkerStarted(1_000, 1, 1, 0),
                         new Command.ReportWorkerExited(
-                                601_000, 1, 1, 0, WorkerExit.SUCCESS, 540_000, 0))
+                                601_000, 1, 1, 0, WorkerExit.SUCCESS, 540_000, 0, false))
                 .forEach(one -> new StateMachine(state).apply(state.appliedIndex() + 1, one));
         var usage = new UsageSums();
 

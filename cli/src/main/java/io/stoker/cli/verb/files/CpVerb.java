@@ -54,12 +54,13 @@ public final class CpVerb extends NamedVerb {
                 spec,
                 "JOB:PATH LOCAL",
                 "A path in the job's outputs, or else in its own working directory; and where to put it.");
-        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
+        Options.text(spec, "N", "Only the folders of this rank, or of a member such as m4.", "--rank");
         Options.text(
                 spec,
                 "N",
                 "The attempt, as `stoker job` numbers it; default the newest.",
                 "--attempt");
+        Options.flag(spec, "Copy what can be read of a partial result.", "--partial");
         Options.server(spec);
     }
 
@@ -75,6 +76,8 @@ public final class CpVerb extends NamedVerb {
         Query query =
                 Query.NONE
                         .with("path", source[1])
+                        .with("exact", "true")
+                        .with("partial", arguments.has("--partial") ? "true" : null)
                         .with("rank", arguments.textOrNull("--rank"))
                         .with("attempt", arguments.textOrNull("--attempt"));
         StokerClient client = Servers.client(arguments, session);
@@ -108,7 +111,7 @@ public final class CpVerb extends NamedVerb {
         return ExitCode.OK;
     }
 
-    /// Copies all results of a job's first worker into a folder.
+    /// Copies the result of a job into a folder.
     public static void fetch(StokerClient client, String job, Path folder, Session session) {
         copy(client, new String[] {job, ""}, Query.NONE.with("path", ""), folder, true, session);
     }
@@ -212,7 +215,7 @@ public final class CpVerb extends NamedVerb {
         return "Skipped %s: it is a pipe, socket or device.".formatted(path);
     }
 
-    static String size(long bytes) {
+    public static String size(long bytes) {
         return bytes < 1 << 10
                 ? bytes + " B"
                 : bytes < 1 << 20

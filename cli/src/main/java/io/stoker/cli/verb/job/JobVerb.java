@@ -9,6 +9,7 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.api.job.JobStatus;
+import io.stoker.api.job.ResultStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
@@ -25,6 +26,7 @@ import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
@@ -92,6 +94,9 @@ public final class JobVerb extends NamedVerb {
                             && "real".equals(reply.value().spec().realm())) {
                         printer.line("outputs", outputs(jobs, id));
                     }
+                    if (status.result() instanceof ResultStatus result) {
+                        printer.line("result", result(result));
+                    }
                     if (status.reason() != null
                             || Cells.items(status.flags()).contains("REPLACING")) {
                         printer.section("Why");
@@ -106,6 +111,16 @@ public final class JobVerb extends NamedVerb {
                     printer.log(jobs, id, status);
                 });
         return ExitCode.OK;
+    }
+
+    private static String result(ResultStatus result) {
+        if (!result.missing().isEmpty()) {
+            return result.state() + ": " + String.join("; ", result.missing());
+        }
+        String places = String.join(", ", result.places());
+        return result.state().equals("sealed")
+                ? "sealed: %s (%s) on %s".formatted(Plural.of(result.files(), "file"), CpVerb.size(result.bytes()), places)
+                : "open, on " + places;
     }
 
     /// Empty when the node does not answer, or the job is another user's.

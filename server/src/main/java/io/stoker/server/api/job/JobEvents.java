@@ -14,6 +14,7 @@ import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.event.CheckpointsDiscarded;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.FailingNodesChanged;
+import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.ReplacementEvent;
 import io.stoker.model.event.UseEvent;
@@ -99,6 +100,11 @@ final class JobEvents {
             case CheckpointsDiscarded e -> discarded(job, e);
             case Event.CheckpointMissed e -> missed(job, e.asked());
             case UseEvent e -> use(job, e);
+            case InputAwaited e when e.input() == 0 -> EventText.of("%s can read its inputs again", job);
+            case InputAwaited e ->
+                    EventText.of("%s waits for a missing part of job %d's result", job, e.input())
+                            .with("input", e.input())
+                            .warning(true);
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->

@@ -63,10 +63,12 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
             throw refused(job, "only the history has it; submit it again");
         }
         var saved = new RequeuedCheckpoints(views, job, wanted);
-        if (wanted.choice() == ResumeChoice.RESUME && saved.holders().isEmpty()) {
+        boolean hasFiles =
+                Stream.concat(Stream.of(job), views.tasksOf(job)).anyMatch(one -> ResultShape.of(one, views).isPresent());
+        if (wanted.choice() == ResumeChoice.RESUME && saved.holders().isEmpty() && !hasFiles) {
             throw refused(
                     job,
-                    "it has reported no checkpoint to resume from; requeue it without --resume");
+                    "it has no checkpoint or file to resume from; requeue it without --resume");
         }
         Optional<String> forgotten = wanted.ifRunning() ? Optional.empty() : forgottenTasks(job);
         return Stream.concat(act(job, by, wanted, saved.warnings()).stream(), forgotten.stream())

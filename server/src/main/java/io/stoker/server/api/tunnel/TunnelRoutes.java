@@ -1,26 +1,26 @@
 package io.stoker.server.api.tunnel;
 
-import io.stoker.api.job.JobOutputs;
-import io.stoker.api.job.OutputListing;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.event.ResultChanged;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.RunResult;
 import io.stoker.model.worker.WorkerState;
 import io.stoker.protocol.files.ChunkSender;
-import io.stoker.protocol.files.FolderEntry;
 import io.stoker.server.access.Identity;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.job.JobShape;
-import io.stoker.server.api.resource.Names;
+import io.stoker.server.api.resource.EventFamily;
+import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
-import io.stoker.server.http.Json;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
@@ -29,53 +29,50 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.TunnelRequest;
+import io.stoker.server.result.ResultViews;
 import io.stoker.server.view.Ranks;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Upgrades a request to a tunnel to a worker's agent. The agent does the rest.
 public final class TunnelRoutes implements ResourceApi {
 
-    private static final String FILES = "files";
     private static final String STDIN = "stdin";
     private static final String STDOUT = "stdout";
-    private static final String LIST = "list-outputs";
-    private static final long LIST_SECONDS = 10;
-    private static final long OUTPUTS_SECONDS = 2;
-    private static final long DELETE_SECONDS = 10;
     private static final int MAX_TUNNELS = 2_000;
     private static final int MAX_TUNNELS_OF_USER = 250;
     private static final long RECHECK_MILLIS = 2_000;
 
     private final Controller controller;
     private final Predicate<Identity> stillLetsIn;
+    private final OutputRoutes outputs;
     private final Consoles consoles =
             new Consoles(request -> connect(request.caller(), target(request, "exec")));
     private final Map<String, Integer> open = new HashMap<>();
 
     /// @param stillLetsIn whether a token has neither expired nor been revoked
-    public TunnelRoutes(Controller controller, Predicate<Identity> stillLetsIn) {
+    public TunnelRoutes(Controller controller, Controller whole, Predicate<Identity> stillLetsIn) {
+        this.outputs = new OutputRoutes(controller, whole, this);
         this.controller = controller;
         this.stillLetsIn = stillLetsIn;
     }
 
     @Override
     public List<Route> routes() {
-        return Stream.concat(tunnels().stream(), consoles.routes().stream()).toList();
+        return Stream.of(tunnels(), outputs.routes(), consoles.routes()).flatMap(List::stream).toList();
+    }
+
+    @Override
+    public List<EventFamily<?>> events() {
+        return List.of(new EventFamily<>(ResultChanged.class, e -> EventText.of("the result of job %d changed", e.result().jobId())));
     }
 
     private List<Route> tunnels() {
@@ -93,7 +90,7 @@ public final class TunnelRoutes implements ResourceApi {
                                 "one of the job's last attempts; default the newest"),
                 route("port", "connects to a port that a worker listens on")
                         .query("port", "string", "a number, or a name from the job's `ports`"),
-                route(FILES, "sends a file or directory that a running or ended job has made")
+                route(OutputRoutes.FILES, "sends a file or directory that a running or ended job has made")
                         .query(
                                 "path",
                                 "string",
@@ -101,48 +98,9 @@ public final class TunnelRoutes implements ResourceApi {
                         .query(
                                 "attempt",
                                 "integer",
-                                "one of the job's last attempts; default the newest"),
-                Route.get(
-                                "/api/v1/jobs/{id}/outputs",
-                                "jobs",
-                                "The location of a worker's outputs on its node",
-                                this::outputs)
-                        .needs(AccessRole.SUBMITTER)
-                        .from(Route.Source.LEADER)
-                        .query(
-                                "rank",
-                                "string",
-                                "a rank, or a member such as m4; default the first")
-                        .query(
-                                "attempt",
-                                "integer",
                                 "one of the job's last attempts; default the newest")
-                        .replies(JobOutputs.class),
-                outputsRoute("list", "The files in a directory of a job's outputs", this::list)
-                        .replies(OutputListing.class),
-                outputsRoute(
-                                "download",
-                                "A job's file as an attachment, or a directory of up to 10,000 files as ZIP",
-                                this::download)
-                        .audited(),
-                Route.delete(
-                                "/api/v1/jobs/{id}/outputs",
-                                "jobs",
-                                "Deletes an ended job's outputs on the nodes where it ran",
-                                this::deleteOutputs)
-                        .needs(AccessRole.SUBMITTER)
-                        .from(Route.Source.LEADER)
-                        .audited()
-                        .replies(JobOutputs.class));
-    }
-
-    private static Route outputsRoute(String verb, String summary, Route.Handler handler) {
-        return Route.get("/api/v1/jobs/{id}/outputs/" + verb, "jobs", summary, handler)
-                .needs(AccessRole.SUBMITTER)
-                .from(Route.Source.LEADER)
-                .query("path", "string", "relative to its outputs; default all of them")
-                .query("rank", "string", "a rank, or a member such as m4; default the first")
-                .query("attempt", "integer", "one of the job's last attempts; default the newest");
+.query("partial", "boolean", "send what can be read of a partial result")
+.query("exact", "boolean", "also send times and hard links, for a client that reads them"));
     }
 
     private Route route(String kind, String what) {
@@ -169,13 +127,13 @@ public final class TunnelRoutes implements ResourceApi {
         }
     }
 
-    private TunnelRequest target(Request request, String kind) {
+    TunnelRequest target(Request request, String kind) {
         return target(JobNumbers.job(request, controller.views()), request.query(), kind);
     }
 
     /// Files stay when an attempt has ended.
-    private static TunnelRequest target(JobImage job, Request.Query query, String kind) {
-        boolean files = List.of(FILES, LIST, "outputs").contains(kind);
+    TunnelRequest target(JobImage job, Request.Query query, String kind) {
+        boolean files = List.of(OutputRoutes.FILES, OutputRoutes.LIST, OutputRoutes.LOCATE).contains(kind);
         boolean stored =
                 files
                         || kind.equals(STDOUT)
@@ -199,14 +157,18 @@ public final class TunnelRoutes implements ResourceApi {
                         ? String.join(
                                 "\0",
                                 job.spec().user(),
-                                job.spec()
-                                        .task()
-                                        .map(task -> task.arrayId() + "/" + task.index())
-                                        .orElse(Long.toString(job.id())),
-                                kind.equals("outputs") ? "" : query.value("path").orElse(""))
+                                folder(job, attempt, worker),
+                                kind.equals(OutputRoutes.LOCATE) ? "" : query.value("path").orElse(""))
                         : kind.equals("port") ? query.value("port").orElse("") : "";
         return new TunnelRequest(
                 worker.nodeId(), job.id(), attempt.epoch(), worker.rank(), kind, argument);
+    }
+
+    private String folder(JobImage job, AttemptImage attempt, Allocation worker) {
+        var results = new ResultViews(controller.views());
+        JobResult result = results.of(job);
+        int run = results.hasOldAgent(worker.nodeId()) ? 1 : result.runOf(attempt.number()).map(RunResult::number).orElse(1);
+        return JobResult.folder(result.folder(), run);
     }
 
     private static Optional<AttemptImage> attempt(Request.Query query, JobImage job) {
@@ -227,125 +189,14 @@ public final class TunnelRoutes implements ResourceApi {
                 .or(() -> JobShape.newest(job));
     }
 
-    private Reply outputs(Request request) {
-        return Reply.json(ask(target(request, "outputs"), OUTPUTS_SECONDS));
-    }
-
-    /// Every node that can be reached deletes its part, before one that cannot is reported.
-    private Reply deleteOutputs(Request request) {
-        JobImage job = JobNumbers.job(request, controller.views());
-        String argument = target(job, Request.Query.EMPTY, "outputs").argument();
-        requireUnneeded(job);
-        Set<Integer> nodes = new HashSet<>();
-        List<JobOutputs> deleted = new ArrayList<>();
-        List<ProblemException> failures = new ArrayList<>();
-        for (AttemptImage attempt : job.attempts().reversed()) {
-            for (WorkerImage worker : attempt.workers()) {
-                Allocation place = worker.allocation();
-                var target =
-                        new TunnelRequest(
-                                place.nodeId(),
-                                job.id(),
-                                attempt.epoch(),
-                                place.rank(),
-                                TunnelRequest.DELETE_OUTPUTS,
-                                argument);
-                try {
-                    if (nodes.add(place.nodeId())) {
-                        deleted.add(ask(target, DELETE_SECONDS));
-                    }
-                } catch (ProblemException unreachable) {
-                    failures.add(unreachable);
-                }
-            }
-        }
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
-        return Reply.json(deleted.getFirst());
-    }
-
-    private void requireUnneeded(JobImage job) {
-        long folder = job.spec().task().map(task -> task.arrayId()).orElse(job.id());
-        boolean read =
-                controller.views().jobs().stream()
-                        .filter(one -> !one.state().terminal())
-                        .flatMap(one -> one.spec().inputs().stream())
-                        .anyMatch(id -> id == folder || id == job.id());
-        if (read || !job.state().terminal()) {
-            String why =
-                    read
-                            ? "a job that has not ended reads its outputs"
-                            : "its outputs can be deleted once it has ended";
-            throw new ProblemException(
-                    Problem.of(new Rejection.WrongState(job.id(), job.state(), why)));
-        }
-    }
-
-    private Reply list(Request request) {
-        TunnelRequest target = target(request, LIST);
-        List<String> words = answer(target, LIST_SECONDS).words();
-        List<OutputListing.Entry> entries =
-                words.stream()
-                        .filter(word -> !word.isEmpty() && FolderEntry.deletionIn(word).isEmpty())
-                        .map(FolderEntry::parse)
-                        .map(one ->
-                                new OutputListing.Entry(
-                                        one.name(),
-                                        one.type(),
-                                        one.bytes(),
-                                        Json.time(one.modifiedAt())))
-                        .toList();
-        return Reply.json(
-                new OutputListing(
-                        Names.node(controller.views(), target.nodeId()),
-                        entries.stream().limit(FolderEntry.MAX_LISTED).toList(),
-                        entries.size() > FolderEntry.MAX_LISTED,
-                        words.stream().findFirst().flatMap(FolderEntry::deletionIn).orElse(null)));
-    }
-
-    private Reply download(Request request) {
-        TunnelRequest target = target(request, FILES);
-        try {
-            return FileDownload.reply(
-                    JobNumbers.job(request, controller.views()),
-                    request.query().value("path").orElse(""),
-                    () -> connect(request.caller(), target));
-        } catch (IOException failed) {
-            throw unreachable(target, failed);
-        }
-    }
-
-    private JobOutputs ask(TunnelRequest target, long seconds) {
-        List<String> words = answer(target, seconds).words();
-        return new JobOutputs(
-                rank(target),
-                Names.node(controller.views(), target.nodeId()),
-                words.getFirst(),
-                words.size() > 1 ? words.get(1) : null);
-    }
-
-    private Frames.Frame answer(TunnelRequest target, long seconds) {
-        CompletableFuture<Duplex> opened = controller.tunnel(target);
-        try (Frames frames = Frames.over(opened.get(seconds, TimeUnit.SECONDS))) {
-            return ChunkSender.expect(frames, Frames.Type.EXIT);
-        } catch (IOException
-                | ExecutionException
-                | TimeoutException
-                | InterruptedException failed) {
-            opened.thenAccept(Duplex::close);
-            throw unreachable(target, failed instanceof IOException ? failed : failed.getCause());
-        }
-    }
-
-    private ProblemException unreachable(TunnelRequest target, @Nullable Throwable cause) {
+    ProblemException unreachable(TunnelRequest target, @Nullable Throwable cause) {
         String why =
                 cause instanceof IOException known
                         ? known.getMessage()
                         : "its agent did not answer";
         boolean noFile =
                 cause instanceof ChunkSender.RefusedException
-                        && List.of(FILES, LIST).contains(target.kind());
+                        && List.of(OutputRoutes.FILES, OutputRoutes.LIST).contains(target.kind());
         return new ProblemException(
                 Problem.of(
                         noFile ? ProblemCode.UNKNOWN_FILE : ProblemCode.WORKER_UNREACHABLE,
@@ -354,6 +205,9 @@ public final class TunnelRoutes implements ResourceApi {
 
     private Reply open(Request request, String kind) {
         requireUpgrade(request);
+        if (kind.equals(OutputRoutes.FILES)) {
+            return new Reply.Tunnel(outputs.open(request, request.query().flag("exact")));
+        }
         TunnelRequest target = target(request, kind);
         if (kind.equals(STDIN) || kind.equals(STDOUT)) {
             requirePipes(JobNumbers.job(request, controller.views()), target);
@@ -380,9 +234,14 @@ public final class TunnelRoutes implements ResourceApi {
     }
 
     private Duplex connect(Identity who, TunnelRequest target) {
+        return connect(who, target, Optional::empty);
+    }
+
+    /// @param own a tunnel that the leader serves in place of the node
+    Duplex connect(Identity who, TunnelRequest target, Supplier<Optional<Duplex>> own) {
         count(who.user(), 1);
         try {
-            Duplex agent = controller.tunnel(target).join();
+            Duplex agent = own.get().orElseGet(() -> controller.tunnel(target).join());
             Thread watch = Thread.startVirtualThread(() -> closeWhenRevoked(who, agent));
             return new Duplex(agent.in(), agent.out(), watch::interrupt);
         } catch (CompletionException failed) {
@@ -423,7 +282,7 @@ public final class TunnelRoutes implements ResourceApi {
                                                         name.get())));
     }
 
-    private int rank(TunnelRequest target) {
+    int rank(TunnelRequest target) {
         return Ranks.of(controller.views(), target.jobId(), target.epoch()).rank(target.rank());
     }
 

@@ -1,0 +1,119 @@
+package io.stoker.agent.result;
+
+import io.stoker.agent.files.NodeUploads;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.protocol.proto.ResultPlan;
+import io.stoker.protocol.proto.ResultRequest;
+import io.stoker.protocol.result.Exchange;
+import io.stoker.protocol.result.ResultException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a starting worker the results of the jobs that it has waited for, or keeps it from
+/// starting. Blocks; safe for any thread.
+public final class NodeInputs {
+    /// How long a start holds its GPUs for a source that does not answer.
+    private static final Duration RETRY_TIME = Duration.ofSeconds(5);
+
+    /// Long enough for an election, or for the restart of the leader.
+    private static final Duration LEADER_TIME = Duration.ofMinutes(1);
+
+    private final NodeResults results;
+    private volatile @Nullable Connection connection;
+
+    private record Connection(InputCopies copies, NodeUploads.Source controllers) {}
+
+    public NodeInputs(Directories directories) {
+        this.results = new NodeResults(directories);
+    }
+
+    /// Must be called before the first start of a job with inputs or earlier files.
+    public void connect(InputCopies copies, NodeUploads.Source controllers) {
+        connection = new Connection(copies, controllers);
+    }
+
+    public NodeResults results() {
+        return results;
+    }
+
+    public NodeUploads.Source controllers() {
+        return Objects.requireNonNull(connection).controllers();
+    }
+
+    /// {@return the folder of one input}
+    ///
+    /// @throws Program.NotRunnable if it is gone or damaged, or this node has no room for it
+    public Path find(StartingWorker worker, long input) throws IOException, Program.NotRunnable {
+        InputCopies copies = Objects.requireNonNull(connection).copies();
+        if (worker.order().recovery().result().emptyInputs().contains(input)) {
+            return copies.empty();
+        }
+        var request = ResultRequest.Input.newBuilder().setWorker(worker.name()).setJobId(input).build();
+        long failedAt = 0;
+        for (int tries = 1; ; tries++) {
+            ResultException failure;
+            try (Exchange leader = worker.call()) {
+                ResultPlan plan = leader.ask(ResultRequest.newBuilder().setInput(request), ResultPlan.parser());
+                Path folder = plan.getLayersCount() == 0
+                        ? copies.empty()
+                        : new InputFolder(results, copies, worker, input, leader).of(plan);
+                plan.getNotesList().forEach(worker.directory()::explain);
+                return folder;
+            } catch (TreeCopy.LayerFailure failed) {
+                failure = reported(worker, request, failed);
+            } catch (IOException failed) {
+                failure = ResultException.of(failed, ResultException.Kind.AWAY);
+            }
+            failedAt = tries == 1 ? System.nanoTime() : failedAt;
+            giveUpIfDue(worker, request, failure, Duration.ofNanos(System.nanoTime() - failedAt));
+            worker.pause();
+        }
+    }
+
+    /// {@return the failure; one that may pass if the leader knows what to do without that disk}
+    private static ResultException reported(
+            StartingWorker worker, ResultRequest.Input input, TreeCopy.LayerFailure failed) {
+        ResultException.Kind kind = failed.failure.kind();
+        if (kind != ResultException.Kind.DAMAGED && kind != ResultException.Kind.GONE) {
+            return failed.failure;
+        }
+        var lost = ResultRequest.Lost.newBuilder()
+                .setInput(input)
+                .setLayer(failed.layer)
+                .setGone(kind == ResultException.Kind.GONE)
+                .setWhy(String.valueOf(failed.failure.getMessage()));
+        try (Exchange leader = worker.call()) {
+            leader.tell(ResultRequest.newBuilder().setLost(lost));
+            return new ResultException(ResultException.Kind.AWAY, lost.getWhy());
+        } catch (IOException refused) {
+            return ResultException.of(refused, ResultException.Kind.AWAY);
+        }
+    }
+
+    private static void giveUpIfDue(
+            StartingWorker worker, ResultRequest.Input input, ResultException failure, Duration failing)
+            throws IOException, Program.NotRunnable {
+        String text = "input: the result of job %d cannot be read: %s".formatted(input.getJobId(), failure.getMessage());
+        switch (failure.kind()) {
+            case NO_ROOM -> throw new Program.NotRunnable(126, text);
+            case GONE, DAMAGED, REFUSED -> throw Program.NotRunnable.onAnyNode(126, text);
+            case AWAY -> {
+                if (failing.compareTo(LEADER_TIME) > 0) {
+                    throw new IOException(text);
+                }
+                if (failing.compareTo(RETRY_TIME) > 0) {
+                    // The leader then ends the attempt, which aborts this start.
+                    try (Exchange leader = worker.call()) {
+                        leader.tell(ResultRequest.newBuilder().setAwait(input.toBuilder().setWhy(text)));
+                    } catch (IOException noLeader) {
+                        // The next try asks again.
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.stoker.model.result;
+
+import io.stoker.model.ArrayRules;
+import io.stoker.model.ArrayTask;
+import io.stoker.model.JobSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/// The runs that one job reads as one of its inputs.
+///
+/// @param required whether they must be whole
+public record InputResults(List<Source> sources, boolean required) {
+
+    /// @param prefix its folder in the input: a task's index, or empty
+    public record Source(JobResult result, RunResult run, String prefix) {}
+
+    /// @param results those of the input, or of its tasks
+    public static InputResults of(JobSpec reader, long input, Stream<JobResult> results) {
+        InputRules rules = InputRules.of(reader);
+        boolean required = !rules.optional().contains(input);
+        boolean byIndex = rules.byIndex().contains(input);
+        int index = reader.task().map(ArrayTask::index).orElse(-1);
+        var sources = new ArrayList<Source>();
+        // Waiting for a colleague's job grants none of its files.
+        results.filter(one -> one.user().equals(reader.user()))
+                .filter(one -> !byIndex || one.arrayId() != input || one.index() == index)
+                .forEach(one -> {
+                    String prefix = one.jobId() == input ? "" : Integer.toString(one.index());
+                    one.runFor(required)
+                            .filter(run -> !run.parts().isEmpty())
+                            .ifPresent(run -> sources.add(new Source(one, run, prefix)));
+                });
+        return new InputResults(sources, required);
+    }
+
+    /// {@return the job or task whose files can be read}
+    ///
+    /// @param array the input's tasks, if it is a known array
+    public static long narrowed(JobSpec reader, long input, Optional<ArrayRules> array) {
+        return array.filter(_ -> InputRules.of(reader).byIndex().contains(input))
+                .flatMap(rules -> reader.task().map(task -> rules.placeOf(task.index())))
+                .filter(place -> place >= 0)
+                .map(place -> ArrayTask.numberOf(input, place))
+                .orElse(input);
+    }
+
+    /// {@return why the reader can never start}
+    public Optional<String> deletion() {
+        return sources.stream()
+                .filter(_ -> required)
+                .flatMap(one ->
+                        one.run().gone().stream()
+                                .map(why ->
+                                        "input: the result of job %d is gone: %s; run that job again, or set `inputs: none`"
+                                                .formatted(one.result().jobId(), why)))
+                .findFirst();
+    }
+
+    /// {@return the job or task for whose missing part the reader must wait}
+    public Optional<Long> awaited(IntPredicate isUp) {
+        return sources.stream()
+                .filter(one -> required && !one.run().missing(isUp).isEmpty())
+                .map(one -> one.result().jobId())
+                .findFirst();
+    }
+}
