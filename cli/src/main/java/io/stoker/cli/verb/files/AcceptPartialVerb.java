@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.files;
 
-import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.NamedVerb;
