@@ -124,6 +124,13 @@ groups:
         annotations:
           summary: "More than a tenth of the nodes of {{ $labels.pool }} are lost"
           runbook: docs/operate/alerts.md#stokernodeslost
+      - alert: StokerResultsNotMoved
+        expr: max by (node, reason) (stoker_results_not_moved) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.node }} stays up for the only copy of a result: {{ $labels.reason }}"
+          runbook: docs/operate/alerts.md#stokerresultsnotmoved
       - alert: StokerNodesSuspected
         expr: sum by (pool) (stoker_nodes{state="suspect"} and on (instance) stoker_leader == 1) > 0
         for: 1m

@@ -133,6 +133,13 @@ tests:
     promql_expr_test:
       - {eval_time: 10m, expr: *firing, exp_samples: []}
       - {eval_time: 17m, expr: *firing, exp_samples: [{labels: '{alertname="StokerNodesLost"}', value: 1}]}
+  - name: StokerResultsNotMoved
+    interval: 1m
+    input_series:
+      - {series: 'stoker_results_not_moved{node="n1",reason="job 1: no other node is up"}', values: _x10 1x20}
+    promql_expr_test:
+      - {eval_time: 18m, expr: *firing, exp_samples: []}
+      - {eval_time: 23m, expr: *firing, exp_samples: [{labels: '{alertname="StokerResultsNotMoved"}', value: 1}]}
   - name: StokerNodesSuspected
     interval: 1m
     input_series:

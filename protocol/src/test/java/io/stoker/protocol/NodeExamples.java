@@ -33,6 +33,7 @@ final class NodeExamples {
             List.of(
                     FILE,
                     new PendingNotification(7, 8, 9, JobState.FAILED, 3, "exit code 3"),
+                    ResultExamples.RESULT,
                     new DeferredDrain(2, DrainSource.HOOK, "prolog failed"),
                     WAITING.withState(NodeTestStatus.State.FAILED, "slow"),
                     WAITING.withResult(RESULT)

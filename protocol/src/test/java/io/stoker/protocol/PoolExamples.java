@@ -123,6 +123,7 @@ final class PoolExamples {
                         List.of(new Allocation(0, 3, 1, 1_000, 0, 0))));
         addReplacements(at, all);
         NodeExamples.addCommands(at, all);
+        ResultExamples.addCommands(at, all);
         return all;
     }
 

@@ -30,6 +30,7 @@ import io.stoker.model.capacity.NamedResources;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.generator.Draws;
+import io.stoker.model.result.InputRules;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +134,8 @@ abstract class RandomJobs extends RandomValues {
         }
         if (draws.happens(0.3)) {
             List<String> promised = list(3, () -> "out/" + draws.below(9) + "-{rank}*");
-            spec = spec.withResults(new ResultRules(promised, positiveLong()));
+            var inputs = new InputRules(draws.happens(0.5), list(2, this::positiveLong), list(2, this::positiveLong), draws.below(3));
+            spec = spec.withResults(new ResultRules(promised, positiveLong(), inputs));
         }
         if (draws.happens(0.2)) {
             spec = spec.toBuilder().setupKey(Optional.of(list(3, () -> text(1, 9)))).build();

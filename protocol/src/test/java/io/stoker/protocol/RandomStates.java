@@ -109,7 +109,7 @@ final class RandomStates extends RandomCluster {
                                                         : (draws.happens(0.5)
                                                                         ? PoolExamples.RESOURCES
                                                                         : NodeExamples.RESOURCES)
-                                                                .get(draws.below(3)))
+                                                                .get(draws.below(4)))
                                                 : draws.happens(0.5)
                                                         ? new RateImage(
                                                                 new Rate(

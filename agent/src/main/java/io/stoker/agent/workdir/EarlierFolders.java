@@ -29,7 +29,10 @@ public final class EarlierFolders {
         // In a shared `nodeOutputs`, the folder that the operator named decides who can read.
         if (directories.outputs().startsWith(directories.workers().resolveSibling(""))) {
             for (Path path : entries(directories.outputs())) {
-                closeJobFolder(path);
+                // These are the agent's, and jobs pass through them to folders that are closed.
+                if (!String.valueOf(path.getFileName()).matches(".*\\.(meta|copies|views)")) {
+                    closeJobFolder(path);
+                }
             }
         }
     }

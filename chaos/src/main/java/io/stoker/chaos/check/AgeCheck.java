@@ -11,6 +11,7 @@ import io.stoker.model.feature.PodJob;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.plan.Eviction;
 import io.stoker.model.queue.QueueTiers;
+import io.stoker.model.result.InputRules;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +56,7 @@ final class AgeCheck implements Check {
                         && job.heldBy().isEmpty()
                         && job.pausedUntil() == 0
                         && job.spec().dependencies().isNone()
+ && InputRules.of(job.spec()).awaited() == 0
                         && !PodJob.waits(job.spec());
         long age = state.lastAt() - job.pending().queuedAt();
         if (watch.runs && age != watch.millis) {

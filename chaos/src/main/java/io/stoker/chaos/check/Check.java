@@ -34,6 +34,7 @@ public interface Check {
                 new StarvationCheck(),
                 new PreemptionCheck(),
                 new AgeCheck(),
+                new InputCheck(),
                 new QuietCheck(),
                 new SurvivorCheck(),
                 new ServiceCheck(),

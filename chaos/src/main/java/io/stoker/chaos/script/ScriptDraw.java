@@ -474,6 +474,9 @@ public final class ScriptDraw {
         if (seed % 29 == 4) {
             steps.add(new Step(100 + seed % 900, "used-numbers 5000"));
         }
+        if (seed % 8 == 5) {
+            steps.addAll(new ResultDraw(draw).steps(seed));
+        }
     }
 
     private void reservedLabels() {

@@ -14,6 +14,7 @@ import io.stoker.model.command.ResultCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.ResultChanged;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.model.result.InputResults;
 import io.stoker.model.result.InputRules;
@@ -72,7 +73,7 @@ final class ResultDecisions {
                 || !(job.attemptOf(epoch) instanceof Attempt attempt)
                 || !attempt.hasWorker(rank)
                 || attempt.at(rank).exited()
-                || !ResultEvolver.keepsResults(state, job.spec())) {
+                || !state.has(ClusterFeature.SEALED_RESULTS)) {
             return Optional.empty();
         }
         JobResult result = ResultEvolver.resultOf(state, job);

@@ -103,8 +103,8 @@ public final class ResultEvolver {
 
     private static void beginRun(ClusterState state, Job job, boolean resumes) {
         // A worker that is still stopping may report its files later.
-        boolean mayHaveFiles = state.results.containsKey(job.id) || job.holds();
-        if (mayHaveFiles && job.tasks == null && keepsResults(state, job.spec)) {
+        boolean mayHaveFiles = state.results.containsKey(job.id) || (job.holds() && keepsResults(state, job.spec));
+        if (mayHaveFiles && job.tasks == null) {
             JobResult result = resultOf(state, job);
             List<Part> parts =
                     result.current().parts().stream()
@@ -114,7 +114,7 @@ public final class ResultEvolver {
         }
     }
 
-    public static boolean keepsResults(ClusterState state, JobSpec job) {
+    private static boolean keepsResults(ClusterState state, JobSpec job) {
         return state.has(ClusterFeature.SEALED_RESULTS) && JobInputs.hasOutputs(job);
     }
 

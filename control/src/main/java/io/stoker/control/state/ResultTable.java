@@ -2,7 +2,6 @@ package io.stoker.control.state;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
-import io.stoker.model.capacity.Realm;
 import io.stoker.model.node.NodeState;
 import io.stoker.model.result.InputResults;
 import io.stoker.model.result.InputRules;
@@ -129,7 +128,7 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
     }
 
     void refreshReader(Job job) {
-        if (!job.state.terminal() && !job.spec.inputs().isEmpty() && job.spec.realm() == Realm.REAL) {
+        if (!job.state.terminal() && !job.spec.inputs().isEmpty() ) {
             readers.add(job.id);
         } else if (!readers.isEmpty()) {
             readers.remove(job.id);

@@ -111,7 +111,7 @@ class ResultsIT {
             String job = cluster.submit("retries: 0", "echo 1 | tee notes > $STOKER_OUTPUT_DIR/model");
             cluster.end(job);
 
-            cluster.run("decommission", "n1");
+            cluster.run("decommission", "--no-wait", "n1");
             cluster.awaitText("sealed: 2 files (4 B) on n1", "job", job);
             assertThat(cluster.run("nodes")).contains("n1");
             cluster.start("n2");
@@ -131,7 +131,7 @@ class ResultsIT {
                     "retries: 0", "cd $STOKER_OUTPUT_DIR; head -c 20000001 /dev/urandom > a; ln a b; seq 9 > c; md5sum a b c > sums");
             cluster.end(job);
 
-            cluster.run("decommission", "n1");
+            cluster.run("decommission", "--no-wait", "n1");
             cluster.awaitText("on resultStore", "job", job);
 
             cluster.run("cp", job + ":", "got");

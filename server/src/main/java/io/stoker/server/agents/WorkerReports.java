@@ -5,6 +5,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.ResultCommand;
+import io.stoker.model.feature.JobInputs;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
@@ -135,7 +136,11 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                         m.getMemoryKill());
         long ago = AgentProtocol.exitAgoMillis(m.getAgoMillis());
         long steppedAt = steppedAt(m.getJobId(), m.getEpoch());
-        boolean wrote = !m.getWroteNothing() && !m.getRefused() && shell.views().has(ClusterFeature.SEALED_RESULTS);
+        boolean wrote =
+                !m.getWroteNothing()
+                        && !m.getRefused()
+                        && shell.views().has(ClusterFeature.SEALED_RESULTS)
+                        && shell.views().job(m.getJobId()).filter(job -> JobInputs.hasOutputs(job.spec())).isPresent();
         protocol.report(
                 m.getReport(),
                 at ->

@@ -5,6 +5,7 @@ import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.WorkerImage;
+import io.stoker.model.result.InputRules;
 import io.stoker.server.view.Views;
 import io.stoker.server.wait.ChangedJobs;
 import java.util.ArrayList;
@@ -144,7 +145,8 @@ final class JobCounts {
         }
         boolean isHeld = !job.heldBy().isEmpty();
         sums.held += isHeld ? jobs : 0;
-        sums.ready += !isHeld && job.pausedUntil() == 0 && !PodJob.waits(job.spec()) ? jobs : 0;
+        boolean waits = job.pausedUntil() != 0 || PodJob.waits(job.spec()) || InputRules.of(job.spec()).awaited() != 0;
+        sums.ready += isHeld || waits ? 0 : jobs;
     }
 
     private static void add(Map<String, Amount> byType, String type, int parts, long milliEach) {

@@ -1,0 +1,57 @@
+package io.stoker.chaos.feature;
+
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.command.ResultCommand;
+import io.stoker.model.generator.Draws;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.Part;
+import io.stoker.model.result.Place;
+import io.stoker.model.result.RunResult;
+import io.stoker.model.worker.RunningWorker;
+import java.util.List;
+
+/// What agents, the leader and owners do with the files of jobs, every few seconds.
+record ResultSteps(Client client, Draws draws) {
+    private static final int PERIOD_SECONDS = 20;
+    private static final Part.Seal SEAL = new Part.Seal("5ea1", 1, 1);
+
+    /// In the end the store has every part, so that no job and no node waits for ever.
+    void run(int seconds) {
+        boolean last = seconds <= 0;
+        if (!last) {
+            for (Node node : List.copyOf(client.state().nodes())) {
+                List.copyOf(node.holders()).forEach(this::report);
+            }
+            client.after(PERIOD_SECONDS, () -> run(seconds - PERIOD_SECONDS));
+        }
+        for (JobResult result : List.copyOf(client.state().results().values())) {
+            if (last || result.current().outcome() != RunResult.Outcome.OPEN) {
+                result.parts().forEach(part -> keep(result.jobId(), part, last));
+            }
+        }
+    }
+
+    private void report(Worker worker) {
+        RunningWorker key = worker.key();
+        if (!worker.job().spec().inputs().isEmpty() && draws.happens(0.1)) {
+            client.send(at -> new ResultCommand.AwaitInput(at, key.jobId(), key.epoch(), Client.BY));
+        } else if (draws.happens(0.5)) {
+            client.send(at -> new ResultCommand.ReportFiles(at, key.jobId(), key.epoch(), key.rank(), List.of()));
+        }
+    }
+
+    private void keep(long jobId, Part part, boolean last) {
+        if (!part.isSealed()) {
+            client.send(at -> new ResultCommand.SealParts(at, List.of(new ResultCommand.Sealed(jobId, part.id(), SEAL))));
+        }
+        if (last || draws.happens(0.02)) {
+            client.send(at -> new ResultCommand.AddPlace(at, jobId, part.id(), Place.STORE));
+        } else if (draws.happens(0.05)) {
+            client.send(at -> new ResultCommand.DropPlace(at, jobId, part.id(), part.id().origin(), Client.BY));
+        }
+        if (last || draws.happens(0.02)) {
+            client.send(at -> new ResultCommand.AcceptPartial(at, jobId, Client.BY));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.stoker.protocol;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.command.Command;
+import io.stoker.model.command.ResultCommand;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.Part;
+import io.stoker.model.result.PartBuilder;
+import io.stoker.model.result.Place;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The results of jobs.
+final class ResultExamples {
+    private static final Place NODE = new Place(3, "");
+    private static final Part.Id PART = new Part.Id(2, NODE);
+    private static final Part.Seal SEAL = new Part.Seal("0a1b", 4, 5_000_000_000L);
+
+    static final JobResult RESULT =
+            JobResult.empty(17, JobSpec.named("a"), 9)
+                    .withFiles(1, new Place(0, "nfs"), 0, List.of())
+                    .withFiles(2, NODE, 1, List.of(new Part.Id(1, new Place(0, "nfs"))))
+                    .withParts(part -> Optional.of(PartBuilder.builder(part).seal(SEAL).build().withPlaces(List.of(Place.STORE), "")))
+                    .ended(JobState.COMPLETED)
+                    .withNewRun(3, List.of())
+                    .withFiles(3, NODE, 0, List.of())
+                    .withParts(part -> Optional.of(part.isSealed() ? part : part.withPlaces(List.of(), "full")));
+
+    private ResultExamples() {}
+
+    static void addCommands(long at, Map<String, Command> all) {
+        all.put("ReportFiles", new ResultCommand.ReportFiles(at, 17, 5, 1, List.of(PART)));
+        all.put("SealParts", new ResultCommand.SealParts(at, List.of(new ResultCommand.Sealed(17, PART, SEAL))));
+        all.put("AddPlace", new ResultCommand.AddPlace(at, 17, PART, Place.STORE));
+        all.put("DropPlace", new ResultCommand.DropPlace(at, 17, PART, new Place(1, "nfs"), "full"));
+        all.put("AcceptPartial", new ResultCommand.AcceptPartial(at, 17, "ada"));
+        all.put("AwaitInput", new ResultCommand.AwaitInput(at, 17, 5, "node a is silent"));
+        all.put("ReportWorkerExited.files", new Command.ReportWorkerExited(at, 17, 5, 1, WorkerExit.SUCCESS, 0, 0, true));
+    }
+}
