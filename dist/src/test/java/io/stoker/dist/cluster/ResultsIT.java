@@ -28,7 +28,7 @@ class ResultsIT {
                 cluster.submit(
                         "checkpoint: {resumes: true, signal: none, grace: 1s}" + keys,
                         """
-                        if [ $STOKER_ATTEMPT = 1 ]; then
+                        if [ $STOKER_ATTEMPT = 0 ]; then
                           echo 1 | tee notes $STOKER_OUTPUT_DIR/{first,old,rows}
                           while [ -d %s -a ! -e %<s/over ]; do sleep 0.1; done
                         else
@@ -92,7 +92,7 @@ class ResultsIT {
     @Test
     void aRequeueKeepsTheEarlierResultAndResumesOnlyIfAsked() {
         try (SeparateNodes cluster = cluster("n1")) {
-            String job = cluster.submit("retries: 0", "echo $STOKER_ATTEMPT >> $STOKER_OUTPUT_DIR/rows");
+            String job = cluster.submit("retries: 0", "echo $((STOKER_ATTEMPT + 1)) >> $STOKER_OUTPUT_DIR/rows");
             cluster.end(job);
 
             cluster.run("requeue", "--resume", job);
