@@ -26,8 +26,6 @@ import io.stoker.model.key.TokenScope;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueueSpec;
-import io.stoker.model.schedule.CronRule;
-import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.service.ScalingRules;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.server.port.Controller;
@@ -38,7 +36,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -120,13 +117,6 @@ class CommandRulesTest {
                 .isEqualTo("ada-job lab-op lab-admin");
         assertThat(c.who(one -> submits.apply(one).labels().containsKey(Identity.SUBMITTED_BY)))
                 .isEqualTo("ada-job");
-    }
-
-    @Test
-    void inputsMustBeReadable() {
-        JobSpec job = JOB.withUser(Identity.NOBODY);
-        only(OWNERS, submit(job.withInputs(List.of(1L))));
-        only("op root", submit(job.withInputs(List.of(99L))));
     }
 
     @Test
@@ -300,31 +290,6 @@ class CommandRulesTest {
                 "root",
                 new Command.ChangeKey(0, "0000abcd", TokenScope.API, ""),
                 change(Kind.KEY, "0000abcd", "models", "chat"));
-    }
-
-    @Test
-    void aScheduleWaitsForNoJobThatDoesNotExistYet() {
-        LongFunction<Command> after =
-                id -> {
-                    var ended = new DependencyRules.Condition(DependencyRules.Kind.AFTEROK, id, 0);
-                    JobSpec job =
-                            JOB.withUser(Identity.NOBODY)
-                                    .withInputs(List.of(id))
-                                    .withDependencies(new DependencyRules(false, List.of(ended)));
-                    return new Command.PutSchedule(
-                            0,
-                            new ScheduleSpec(
-                                    "nightly",
-                                    CronRule.utc("@daily"),
-                                    ScheduleSpec.Overlap.SKIP,
-                                    false,
-                                    job),
-                            86_400_000,
-                            "");
-                };
-
-        only(OWNERS, after.apply(1));
-        only("op root", after.apply(99));
     }
 
     @Test

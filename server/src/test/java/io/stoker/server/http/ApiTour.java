@@ -114,6 +114,7 @@ final class ApiTour {
                 GET /api/v1/jobs/1/outputs/download
                 GET /api/v1/jobs/1/logs/download?attempt=1
                 GET /api/v1/jobs/18/logs/download
+                POST /api/v1/jobs/1/outputs/accept-partial
                 """);
     }
 
