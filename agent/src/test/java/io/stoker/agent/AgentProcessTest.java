@@ -174,7 +174,7 @@ class AgentProcessTest {
 
         assertThat(missing.getCode()).isEqualTo(127);
         assertThat(missing.getMessage()).contains("interpreter /no/such/python3,");
-        assertThat(fromWindows.getMessage()).contains("end as on Windows");
+        assertThat(fromWindows.getMessage()).contains("Windows line endings");
     }
 
     private String program(String text) throws IOException {

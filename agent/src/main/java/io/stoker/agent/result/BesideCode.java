@@ -4,6 +4,7 @@ import io.stoker.agent.account.Account;
 import io.stoker.agent.files.WrittenFiles;
 import io.stoker.agent.os.Inode;
 import io.stoker.agent.os.Trees;
+import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.FileModes;
 import io.stoker.model.edge.SmallFile;
@@ -72,7 +73,8 @@ public record BesideCode(WorkerDirectory worker) {
 
     /// {@return whether the worker's end adds its files to the result}
     boolean isCollected() {
-        return note().filter(one -> one.rank() >= 0).isPresent();
+        // A result stays while its job may run again, so what has filled the disk must not join it.
+        return note().filter(one -> one.rank() >= 0).isPresent() && DiskNote.of(worker).why().isEmpty();
     }
 
     /// Gives a worker that resumes what its rank had written, over the files of its upload.
@@ -86,7 +88,7 @@ public record BesideCode(WorkerDirectory worker) {
 
     /// Adds the files of an ended worker to the result. It can be repeated.
     public void collect() throws IOException {
-        if (!(note().orElse(null) instanceof Note(PartFolder part, int rank)) || rank < 0) {
+        if (!isCollected() || !(note().orElse(null) instanceof Note(PartFolder part, int rank))) {
             return;
         }
         List<ResultEntry.Builder> entries = written(worker, rank);

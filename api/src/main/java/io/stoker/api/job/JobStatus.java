@@ -2,6 +2,7 @@ package io.stoker.api.job;
 
 import io.stoker.api.cost.JobCost;
 import io.stoker.api.history.GpuUse;
+import io.stoker.api.result.ResultStatus;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;

@@ -10,6 +10,7 @@ import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeTestStatus;
+import io.stoker.model.result.Place;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -31,6 +32,7 @@ class ReservedNamesTest {
                     KubeNodes.TEMPLATE,
                     NodeSelector.GPU_COUNT,
                     Capability.RUNTIME,
+                    Place.LABEL,
                     NodeHardware.NOT_READY,
                     NodeHardware.GPU_NUMA,
                     NodeHardware.NVLINK_DOMAIN,

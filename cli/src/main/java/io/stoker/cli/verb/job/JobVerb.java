@@ -9,7 +9,7 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.api.job.JobStatus;
-import io.stoker.api.job.ResultStatus;
+import io.stoker.api.result.ResultStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;

@@ -17,6 +17,7 @@ import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Request;
+import io.stoker.server.result.ResultShape;
 import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.util.List;

@@ -29,6 +29,7 @@ import io.stoker.server.cost.Costs;
 import io.stoker.server.cost.MeasuredTotals;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
+import io.stoker.server.result.ResultShape;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.Ranks;

@@ -1,11 +1,10 @@
-package io.stoker.server.api.job;
+package io.stoker.server.result;
 
-import io.stoker.api.job.ResultStatus;
+import io.stoker.api.result.ResultStatus;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.RunResult;
-import io.stoker.server.result.ResultViews;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.stoker.api.job;
+package io.stoker.api.result;
 
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Values;
