@@ -80,6 +80,7 @@ public record JobSubmission(
                 @AnyOf({String.class, String[].class})
                 @Nullable Object outputs,
         @Quantity @Nullable Object keepOutputs,
+        @Doc("`none` if its dependencies give only the order") @Nullable String inputs,
         @Nullable Timing time,
         @Doc("the same as `time.begin`") @Quantity @Nullable Object begin,
         @AnyOf({String.class, JobSubmission.Recurrence.class}) @Nullable Object schedule,

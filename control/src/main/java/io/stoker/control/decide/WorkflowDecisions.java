@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.event.Event;
+import io.stoker.model.result.InputRules;
 import io.stoker.model.workflow.Workflow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -71,7 +72,7 @@ final class WorkflowDecisions {
         }
         var inputs = new ArrayList<>(step.job().inputs());
         for (Workflow.Need need : step.needs()) {
-            if (need.passes()) {
+            if (need.passes() && !InputRules.of(step.job()).none()) {
                 inputs.add(numbers.get(need.step()));
             }
         }

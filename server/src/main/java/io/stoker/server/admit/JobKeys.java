@@ -34,6 +34,7 @@ import io.stoker.model.gang.WorkerSplit;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.node.NodeSelector;
+import io.stoker.model.result.InputRules;
 import io.stoker.server.http.Json;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -191,6 +192,7 @@ final class JobKeys {
                                 .flag("append", job.output().append()))
                 .put("outputs", job.results().promised())
                 .seconds("keepOutputs", job.results().keepMillis())
+                .put("inputs", InputRules.of(job).none() ? "none" : "")
                 .seconds("keepLogs", job.logs().keepMillis())
                 .put("progressPattern", job.logs().progressPattern());
     }

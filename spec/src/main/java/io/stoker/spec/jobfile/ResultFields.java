@@ -3,11 +3,14 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ResultRules;
 import io.stoker.model.Workload;
+import io.stoker.model.result.InputRules;
+import io.stoker.model.result.InputRulesBuilder;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.PathFields;
 import java.util.List;
+import java.util.Map;
 
-/// Reads `outputs` and `keepOutputs`.
+/// Reads `outputs`, `keepOutputs` and `inputs`.
 final class ResultFields {
 
     private ResultFields() {}
@@ -21,6 +24,12 @@ final class ResultFields {
         ResultRules rules =
                 fields.made(
                         "outputs", ResultRules.NONE, () -> new ResultRules(promised, keepMillis));
-        return rules.equals(ResultRules.NONE) ? job : job.withResults(rules);
+        return inputs(fields, rules.equals(ResultRules.NONE) ? job : job.withResults(rules));
+    }
+
+    private static JobSpec inputs(Fields fields, JobSpec job) {
+        return fields.choice("inputs", Map.of("none", true)).isPresent()
+                ? InputRulesBuilder.builder(InputRules.DEFAULT).none(true).build().applyTo(job.withInputs(List.of()))
+                : job;
     }
 }

@@ -84,6 +84,7 @@ public record JobRequest(
                 "Wait for other jobs, such as afterok:12,after:9+5m or singleton.",
                 "-d",
                 "--dependency");
+        Options.text(spec, "none", "Wait for the dependencies without taking their results.", "--inputs");
         Options.text(
                 spec,
                 "TASKS",
@@ -426,6 +427,7 @@ public record JobRequest(
         arguments.text("-p").ifPresent(priority -> flags.put("priority", scalar(priority)));
         text(arguments, "-q", flags, "queue");
         text(arguments, "--dependency", flags, "dependencies");
+        text(arguments, "--inputs", flags, "inputs");
         text(arguments, "--array", flags, "array");
         pairs(arguments.texts("--matrix"), "--matrix", Map.of())
                 .ifPresent(lists -> flags.put("matrix", matrix(lists)));
