@@ -158,10 +158,20 @@ public final class Agent implements AutoCloseable {
                         word -> say(FromAgent.newBuilder().setGangWord(word).build()),
                         ask -> say(FromAgent.newBuilder().setSlurmAsk(ask).build()),
                         timer);
+        this.checkpoints =
+                new CheckpointKeeper(
+                        new CheckpointKeeper.Settings(
+                                directory.path(),
+                                directories,
+                                config.address(),
+                                config.checkpointBytes(),
+                                users::mayDifferFromAgent,
+                                config.credentials()),
+                        kept -> say(FromAgent.newBuilder().setCheckpointsKept(kept).build()));
         this.tunnels =
                 new TunnelDesk(
                         processes.access(),
- new ResultDesk(processes.inputs().results()),
+ new ResultDesk(processes.inputs().results(), checkpoints.files()),
  use.meters(),
                         timer,
                         key ->
@@ -175,16 +185,6 @@ public final class Agent implements AutoCloseable {
                         (key, readTo, checkpoints) ->
                                 tell(new AgentInput.WorkerSaid(key, readTo, checkpoints)),
                         progress);
-        this.checkpoints =
-                new CheckpointKeeper(
-                        new CheckpointKeeper.Settings(
-                                directory.path(),
-                                directories,
-                                config.address(),
-                                config.checkpointBytes(),
-                                users::mayDifferFromAgent,
-                                config.credentials()),
-                        kept -> say(FromAgent.newBuilder().setCheckpointsKept(kept).build()));
         this.foreignFiles =
                 new ForeignFiles(directory.path(), directories, checkpoints, journal::cluster);
         Inheritance inheritance =

@@ -7,6 +7,7 @@ import io.stoker.agent.os.ElasticPool;
 import io.stoker.agent.start.Restored;
 import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.Kept;
+import io.stoker.agent.store.KeptFiles;
 import io.stoker.agent.store.MissingChunkException;
 import io.stoker.agent.store.Origin;
 import io.stoker.agent.store.Retention;
@@ -165,6 +166,10 @@ public final class CheckpointKeeper implements AutoCloseable {
                 Retention.DEFAULT.newest(),
                 Retention.DEFAULT.endedMillis(),
                 settings.mostBytes() == 0 ? disk / 2 : settings.mostBytes());
+    }
+
+    public KeptFiles files() {
+        return new KeptFiles(store);
     }
 
     public long restoreProgress() {

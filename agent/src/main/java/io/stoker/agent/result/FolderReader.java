@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,8 @@ final class FolderReader implements Closeable {
     /// Finds the folder in which an entry's path begins.
     private final Function<ResultEntry, Path> roots;
 
+    private final Optional<UserFiles> rights;
+
     private final ByteBuffer buffer = ByteBuffer.allocate(FileStream.CHUNK_BYTES);
     private final MessageDigest digest = Sha256.newDigest();
 
@@ -48,7 +51,13 @@ final class FolderReader implements Closeable {
     private UserFiles files = UserFiles.AGENT;
 
     FolderReader(Function<ResultEntry, Path> roots) {
+        this(roots, Optional.empty());
+    }
+
+    /// @param rights in place of the owner's
+    FolderReader(Function<ResultEntry, Path> roots, Optional<UserFiles> rights) {
         this.roots = roots;
+        this.rights = rights;
     }
 
     /// Opens a folder that its user may have replaced by a link.
@@ -66,7 +75,7 @@ final class FolderReader implements Closeable {
         Path path = ResultPaths.toPath(ResultPaths.requireInside(entry.getPath()));
         Path start = roots.apply(entry);
         if (!start.equals(root)) {
-            files = UserFiles.ofOwner(start);
+            files = rights.isPresent() ? rights.get() : UserFiles.ofOwner(start);
             root = start;
         }
         Path parent = start.resolve(path).resolveSibling("");

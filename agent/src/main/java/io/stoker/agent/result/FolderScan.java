@@ -53,6 +53,17 @@ final class FolderScan {
         return this;
     }
 
+    /// Adds a file or folder under its own name.
+    FolderScan addItself(Path path, UserFiles files) throws IOException {
+        Path name = path.getFileName();
+        return files.access(() -> {
+            try (OpenFolder parent = FolderReader.open(path.resolveSibling(""))) {
+                new Walk(path, 0, Optional.empty()).child(parent, name, ResultPaths.of(name), 0);
+            }
+            return this;
+        });
+    }
+
     List<ResultEntry.Builder> entries() {
         return entries;
     }

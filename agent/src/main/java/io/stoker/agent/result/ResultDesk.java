@@ -4,6 +4,7 @@ import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.FileSync;
 import io.stoker.agent.os.Trees;
+import io.stoker.agent.store.KeptFiles;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.model.edge.FileModes;
 import io.stoker.protocol.proto.ResultFolder;
@@ -24,12 +25,12 @@ import java.util.List;
 import java.util.Map;
 
 /// Answers the leader's requests about this node's results.
-public record ResultDesk(NodeResults results) {
+public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
 
     /// Returns by a failure, when the leader closes the tunnel.
     public void serve(Exchange leader) throws IOException {
         while (true) {
-            ResultRequest request = leader.serve(results, ResultException.Kind.REFUSED);
+            ResultRequest request = leader.serve(new NodeFolders(results, checkpoints), ResultException.Kind.REFUSED);
             try {
                 answer(request, leader);
             } catch (IOException failed) {
@@ -48,6 +49,8 @@ public record ResultDesk(NodeResults results) {
         } else if (request.hasStore()) {
             store(request.getStore(), leader);
             leader.send(ResultRequest.newBuilder().setDone(true).build());
+        } else if (request.hasKept()) {
+            leader.send(checkpoints.parts(request.getKept()));
         } else if (request.hasDelete()) {
             delete(request.getDelete());
             leader.confirm();

@@ -25,6 +25,14 @@ public final class Loan implements CheckpointSource, AutoCloseable {
         return manifest.id();
     }
 
+    Manifest content() {
+        return manifest;
+    }
+
+    ChunkReader reader() {
+        return new ChunkReader(chunks);
+    }
+
     @Override
     public byte[] manifest(ContentId checkpoint) {
         tally.sent(manifest.bytes().length);

@@ -46,6 +46,32 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
         return merge(layers, ResultEntry::getPath);
     }
 
+    /// {@return what readers see of a checkpoint} That is its one file, or what is in its folder.
+    /// Parts with different names stay under those.
+    public static MergedResult checkpoint(SequencedMap<ResultLayer, ResultManifest> layers) throws IOException {
+        MergedResult merged = visible(layers);
+        List<Item> items = merged.items();
+        while (!items.isEmpty() && items.getFirst().is(ResultEntry.Kind.FOLDER)) {
+            Item top = items.getFirst();
+            String prefix = top.path() + "/";
+            if (!items.stream().skip(1).allMatch(one -> one.path().startsWith(prefix))) {
+                break;
+            }
+            items = items.stream().skip(1).map(one -> new Item(one.path().substring(prefix.length()), one.entry(), one.layer())).toList();
+            if (!top.entry().equals(FOLDER)) {
+                break;
+            }
+        }
+        return new MergedResult(items, merged.removed(), merged.notes());
+    }
+
+    /// {@return the items at and below a path; all for the empty one}
+    public List<Item> below(String path) {
+        return items.stream()
+                .filter(item -> path.isEmpty() || (ResultPaths.text(item.path()) + "/").startsWith(path + "/"))
+                .toList();
+    }
+
     /// {@return the tree with the paths of [Manifests#storedPath]}
     public static MergedResult stored(SequencedMap<ResultLayer, ResultManifest> layers)
             throws IOException {

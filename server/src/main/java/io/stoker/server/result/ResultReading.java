@@ -20,7 +20,6 @@ import io.stoker.protocol.proto.ResultManifest;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.MergedResult;
 import io.stoker.protocol.result.ResultException;
-import io.stoker.protocol.result.ResultPaths;
 import io.stoker.server.port.Controller;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -129,9 +128,7 @@ public final class ResultReading implements AutoCloseable {
 
     /// {@return the items at and below a path; all for the empty one}
     public List<MergedResult.Item> below(String path) {
-        return merged.items().stream()
-                .filter(item -> path.isEmpty() || (ResultPaths.text(item.path()) + "/").startsWith(path + "/"))
-                .toList();
+        return merged.below(path);
     }
 
     /// Sends an archive as `DATA`, and then `EXIT` with notes.

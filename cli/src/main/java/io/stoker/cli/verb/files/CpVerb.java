@@ -45,7 +45,8 @@ public final class CpVerb extends NamedVerb {
                 List.of(
                         "stoker cp 12:model.pt .",
                         "stoker cp 12: results   # all of its outputs; of an array, into results/INDEX",
-                        "stoker cp 12:plots --rank 3 plots-3"));
+                        "stoker cp 12:plots --rank 3 plots-3",
+                        "stoker cp --checkpoint 12: saved"));
     }
 
     @Override
@@ -61,6 +62,7 @@ public final class CpVerb extends NamedVerb {
                 "The attempt, as `stoker job` numbers it; default the newest.",
                 "--attempt");
         Options.flag(spec, "Copy what can be read of a partial result.", "--partial");
+        Options.flag(spec, "Copy its newest checkpoint in place of its result.", "--checkpoint");
         Options.server(spec);
     }
 
@@ -77,6 +79,7 @@ public final class CpVerb extends NamedVerb {
                 Query.NONE
                         .with("path", source[1])
                         .with("exact", "true")
+                        .with("checkpoint", arguments.has("--checkpoint") ? "true" : null)
                         .with("partial", arguments.has("--partial") ? "true" : null)
                         .with("rank", arguments.textOrNull("--rank"))
                         .with("attempt", arguments.textOrNull("--attempt"));
@@ -94,7 +97,7 @@ public final class CpVerb extends NamedVerb {
                         local,
                         session.withSlashes(words.getLast()).endsWith("/"),
                         session);
-        if (copied.files() == 0 && source[1].isEmpty()) {
+        if (copied.files() == 0 && source[1].isEmpty() && !arguments.has("--checkpoint")) {
             throw new CliFailure(
                     ExitCode.FAILURE,
                     copied.deleted()

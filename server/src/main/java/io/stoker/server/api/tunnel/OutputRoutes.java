@@ -31,6 +31,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.TunnelRequest;
+import io.stoker.server.result.FolderReading;
 import io.stoker.server.result.PartCopies;
 import io.stoker.server.result.ResultReading;
 import io.stoker.server.result.ResultShape;
@@ -96,7 +97,8 @@ final class OutputRoutes {
                                 "download",
                                 "A job's file as an attachment, or a directory of up to 10,000 files as ZIP",
                                 this::download)
-                        .query("partial", "boolean", "send what can be read of a partial result").audited(),
+                        .query("partial", "boolean", "send what can be read of a partial result")
+.query("checkpoint", "boolean", "send its newest checkpoint in place of its result").audited(),
                 Route.delete(
                                 "/api/v1/jobs/{id}/outputs",
                                 "jobs",
@@ -172,10 +174,26 @@ final class OutputRoutes {
     /// @param exact whether the client reads times and hard links
     Duplex open(Request request, boolean exact) {
         TunnelRequest target = tunnels.target(request, FILES);
+        if (request.query().flag("checkpoint")) {
+            return openCheckpoint(request, target, exact);
+        }
         return tunnels.connect(
                 request.caller(),
                 target,
                 () -> reading(request, target).map(reading -> send(reading, request, exact)));
+    }
+
+    private Duplex openCheckpoint(Request request, TunnelRequest target, boolean exact) {
+        controller.requireAccess(target);
+        for (String name : List.of("rank", "attempt", "partial")) {
+            if (request.query().value(name).isPresent()) {
+                throw Problem.parameter(name, "the newest checkpoint is sent whole; leave it out");
+            }
+        }
+        JobImage job = JobNumbers.job(request, controller.views());
+        var reading = new FolderReading(whole, path(request), exact);
+        return tunnels.connect(
+                request.caller(), target, () -> Optional.of(LocalTunnel.open(frames -> reading.sendCheckpoint(job, frames))));
     }
 
     private static Duplex send(ResultReading reading, Request request, boolean exact) {

@@ -100,6 +100,7 @@ public final class TunnelRoutes implements ResourceApi {
                                 "integer",
                                 "one of the job's last attempts; default the newest")
 .query("partial", "boolean", "send what can be read of a partial result")
+.query("checkpoint", "boolean", "send its newest checkpoint in place of its result")
 .query("exact", "boolean", "also send times and hard links, for a client that reads them"));
     }
 
