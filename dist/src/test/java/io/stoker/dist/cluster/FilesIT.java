@@ -388,7 +388,8 @@ class FilesIT {
                           echo own | tee runs/model runs/both; echo output >"$STOKER_OUTPUT_DIR/runs/both"
                         """);
 
-        assertThat(shell().run("cp", job + ":", "got").err()).contains("Copied 2 files");
+        assertThat(shell().run("cp", job + ":", "got").err()).contains("Copied 3 files");
+        assertThat(folder.resolve("got/runs/both.rank-0")).hasContent("own");
         assertThat(folder.resolve("got/runs/model")).hasContent("own");
         assertThat(folder.resolve("got/runs/both")).hasContent("output");
         try (InputStream listed =
@@ -398,7 +399,7 @@ class FilesIT {
             assertThat(listed)
                     .asString(StandardCharsets.UTF_8)
                     .contains("model")
-                    .containsOnlyOnce("both")
+                    .contains("both.rank-0")
                     .doesNotContain("uploaded");
         }
 

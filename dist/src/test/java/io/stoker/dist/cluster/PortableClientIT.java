@@ -133,7 +133,7 @@ class PortableClientIT {
         String job = run("submit", "--wait", "--parsable", "--", "sh", "-c", script).out().strip();
         run("cp", job + ":", "out");
 
-        assertThat(run("cp", job + ":", "out").err()).contains("Renamed a to a~1");
+        assertThat(run("cp", job + ":", "out").err()).contains("Renamed a to a~2");
 
         List<String> contents = new ArrayList<>();
         try (Stream<Path> all = Files.walk(project.resolve("out"))) {

@@ -18,6 +18,7 @@ import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
+import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
@@ -27,6 +28,7 @@ import io.stoker.model.pool.Pool;
 import io.stoker.model.pool.PoolSpec;
 import io.stoker.model.pool.PoolStatus;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.result.JobResult;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
@@ -80,6 +82,7 @@ class EventVisibilityTest {
                     new Event.KeyUsed(new Command.IdempotencyKey("bo/k", 1), 2),
                     new Event.KeyUsed(new Command.IdempotencyKey("bo/schedule", 1), 0),
                     new Event.KeyForgotten("bo/k"),
+                    new ResultChanged(JobResult.empty(1, JobSpec.named("job"), 0)),
                     new Event.QueueDeleted("researchers", "root"),
                     new Event.ScheduleDeleted("nightly", "bo"),
                     new Event.ScheduleRan("nightly", 1, 2, 3),
