@@ -38,7 +38,8 @@ if command -v zip >/dev/null && [[ $machine = x86_64 || $machine = aarch64 ]]; t
     # Stoker uses JGit only to read .gitignore.
     zip -qd "$payload"/lib/org.eclipse.jgit-*.jar org/eclipse/jgit/{api,diff,internal/storage,merge,revwalk,transport,treewalk}/'*'
     # A jar compresses each class alone. Stored plainly, the largest take a third less of the archive.
-    for jar in "$payload"/lib/{ratis-thirdparty-misc,bcprov-jdk18on,s3,sdk-core,regions,kubernetes-model-core,guava,vertx-core}-[0-9]*.jar; do
+    for jar in "$payload"/lib/{ratis-thirdparty-misc,bcprov-jdk18on,s3,sdk-core,regions,kubernetes-model-core,guava,vertx-core}-[0-9]*.jar \
+        "$payload"/lib/{stoker-protocol,protobuf-java,jackson-databind}-[0-9]*.jar; do
         mkdir "$work/classes"
         (cd "$work/classes" && "$jdk/bin/jar" -xf "$jar" && "$jdk/bin/jar" -tf "$jar" | zip -q0DX -nw ../plain.jar -@)
         mv "$work/plain.jar" "$jar"
