@@ -107,13 +107,16 @@ class ResultLifeTest {
 
     @Test
     void otherConditionsAndColleaguesDoNotWaitForAMissingPart() {
-        long job = partial(PROGRAM);
+        long job = partial(PROGRAM.withUser("ada"));
         t.joinReal("third", 1, 0);
 
         assertThat(isPlaced(t.submit(after(Kind.AFTERANY, job)))).isTrue();
         long colleague = t.submit(after(Kind.AFTEROK, job).withUser("bob"));
         assertThat(isPlaced(colleague)).isTrue();
         assertThat(t.state().results().input(t.state(), t.job(colleague).spec(), job).sources()).isEmpty();
+        assertThat(t.state().results().input(t.state(), after(Kind.AFTEROK, job), job).sources())
+                .as("without tokens")
+                .hasSize(1);
     }
 
     @Test

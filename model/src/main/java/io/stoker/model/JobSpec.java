@@ -81,6 +81,9 @@ public record JobSpec(
         ResultRules results,
         PrivateVariables privateVariables,
         Optional<List<String>> setupKey) {
+    /// The user of a job that was submitted without a token and names nobody.
+    public static final String NO_USER = "unknown";
+
 
     /// Stands before the name of a variable whose value is a secret: the environment holds only the
     /// secret's name, and the node that runs the job has its value.
@@ -105,7 +108,7 @@ public record JobSpec(
                     JobKind.BATCH,
                     Realm.REAL,
                     DEFAULT_QUEUE,
-                    "unknown",
+                    NO_USER,
                     NORMAL_PRIORITY,
                     1,
                     WorkerRequest.gpus(1),

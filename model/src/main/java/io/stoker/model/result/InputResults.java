@@ -24,8 +24,7 @@ public record InputResults(List<Source> sources, boolean required) {
         boolean byIndex = rules.byIndex().contains(input);
         int index = reader.task().map(ArrayTask::index).orElse(-1);
         var sources = new ArrayList<Source>();
-        // Waiting for a colleague's job grants none of its files.
-        results.filter(one -> one.user().equals(reader.user()))
+        results.filter(one -> mayRead(reader.user(), one.user()))
                 .filter(one -> !byIndex || one.arrayId() != input || one.index() == index)
                 .forEach(one -> {
                     String prefix = one.jobId() == input ? "" : Integer.toString(one.index());
@@ -34,6 +33,12 @@ public record InputResults(List<Source> sources, boolean required) {
                             .ifPresent(run -> sources.add(new Source(one, run, prefix)));
                 });
         return new InputResults(sources, required);
+    }
+
+    /// Waiting for a colleague's job grants none of its files. Only a cluster without tokens has jobs
+    /// without a user, and there everybody can read every job's files.
+    public static boolean mayRead(String reader, String owner) {
+        return reader.equals(owner) || reader.equals(JobSpec.NO_USER) || owner.equals(JobSpec.NO_USER);
     }
 
     /// {@return the job or task whose files can be read}

@@ -31,7 +31,7 @@ public record Identity(
     public static final Identity ANYBODY = new Identity("", AccessRole.ADMIN, List.of(), "", 0, 0);
 
     /// The user of jobs whose submitter nobody named.
-    public static final String NOBODY = "unknown";
+    public static final String NOBODY = JobSpec.NO_USER;
 
     /// Whoever calls the demo without a token; see [Guests].
     public static final Identity GUEST =

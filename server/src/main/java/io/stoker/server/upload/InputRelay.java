@@ -8,6 +8,7 @@ import io.stoker.model.edge.Frames;
 import io.stoker.model.feature.JobInputs;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.node.NodeState;
+import io.stoker.model.result.InputResults;
 import io.stoker.model.result.JobResult;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
@@ -51,7 +52,7 @@ final class InputRelay {
                         .filter(id -> id.toString().equals(number))
                         .findFirst()
                         .flatMap(views::anyJob)
-                        .filter(job -> job.spec().user().equals(reader.user()))
+                        .filter(job -> InputResults.mayRead(reader.user(), job.spec().user()))
                         .orElseThrow(() -> new IOException("the controller does not know the job"));
         InputParts found = InputParts.of(views, input, reader);
         JobImage source = found.source();
