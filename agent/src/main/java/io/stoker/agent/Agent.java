@@ -171,8 +171,8 @@ public final class Agent implements AutoCloseable {
         this.tunnels =
                 new TunnelDesk(
                         processes.access(),
- new ResultDesk(processes.inputs().results(), checkpoints.files()),
- use.meters(),
+                        new ResultDesk(processes.inputs().results(), checkpoints.files()),
+                        use.meters(),
                         timer,
                         key ->
                                 tell(

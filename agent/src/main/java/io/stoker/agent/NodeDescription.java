@@ -165,7 +165,9 @@ final class NodeDescription {
                 labels.put(Place.LABEL, SharedDisk.id(Path.of(config.outputs().folder())));
             } catch (IOException failed) {
                 throw new UncheckedIOException(
-                        "nodeOutputs: expected a folder that the agent can write to, found " + failed, failed);
+                        "nodeOutputs: expected a folder that the agent can write to, found "
+                                + failed,
+                        failed);
             }
         }
         return labels;

@@ -444,7 +444,10 @@ final class Wire {
                 Math.max(0, recovery.getFailureMillis()),
                 recovery.getSubmittedAt(),
                 recovery.getDiscardedEpoch(),
-                new ResultStart(Math.max(1, recovery.getRun()), recovery.getHasEarlierFiles(), recovery.getEmptyInputsList()));
+                new ResultStart(
+                        Math.max(1, recovery.getRun()),
+                        recovery.getHasEarlierFiles(),
+                        recovery.getEmptyInputsList()));
     }
 
     private static AgentInput saving(AskToSave ask) throws MalformedException {

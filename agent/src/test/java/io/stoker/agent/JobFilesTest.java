@@ -47,9 +47,13 @@ class JobFilesTest {
 
     @Test
     void anExitSaysWhetherTheJobHasFiles() {
-        assertThat(run(1, script("echo 42 > $STOKER_OUTPUT_DIR/answer")).getWroteNothing()).isFalse();
+        assertThat(run(1, script("echo 42 > $STOKER_OUTPUT_DIR/answer")).getWroteNothing())
+                .isFalse();
         assertThat(run(2, script("echo 42 > beside")).getWroteNothing()).isFalse();
-        assertThat(run(3, script("mkdir -p empty .cache; touch .cache/x $TMPDIR/y")).getWroteNothing()).isTrue();
+        assertThat(
+                        run(3, script("mkdir -p empty .cache; touch .cache/x $TMPDIR/y"))
+                                .getWroteNothing())
+                .isTrue();
     }
 
     @Test

@@ -101,7 +101,8 @@ final class AgentSession implements AgentProtocol.Agent {
                                             m.exit(),
                                             AgentProtocol.exitAgoMillis(
                                                     machine.exitAgoMillis(m.key())),
-                                            0, false));
+                                            0,
+                                            false));
             case Message.Checkpoint m ->
                     protocol.report(
                             m.report(),

@@ -67,7 +67,14 @@ class InterruptedExitTest {
     private JobState afterSuccess(long agoMillis, long steppedAt) {
         t.ask(
                 new Command.ReportWorkerExited(
-                        t.now, id, t.epochOf(id), 0, WorkerExit.SUCCESS, agoMillis, steppedAt, false));
+                        t.now,
+                        id,
+                        t.epochOf(id),
+                        0,
+                        WorkerExit.SUCCESS,
+                        agoMillis,
+                        steppedAt,
+                        false));
         return t.stateOf(id);
     }
 

@@ -67,7 +67,14 @@ class LateExitTest {
         long ago = t.now - MIDNIGHT - minute * MINUTE;
         t.ask(
                 new Command.ReportWorkerExited(
-                        t.now, id, t.job(id).attempts().getFirst().epoch(), rank, exit, ago, 0, false));
+                        t.now,
+                        id,
+                        t.job(id).attempts().getFirst().epoch(),
+                        rank,
+                        exit,
+                        ago,
+                        0,
+                        false));
     }
 
     private QueueUse use() {

@@ -23,13 +23,15 @@ import org.junit.jupiter.api.Test;
 
 /// What the state knows of results, and when a job may start with them.
 class ResultLifeTest {
-    private static final JobSpec PROGRAM = JobSpec.named("step").withWorkload(new Workload.Script("true"));
+    private static final JobSpec PROGRAM =
+            JobSpec.named("step").withWorkload(new Workload.Script("true"));
 
     private final Theatre t = new Theatre();
     private final int first = t.joinReal("first", 1, 0);
 
     private static JobSpec after(Kind kind, long job) {
-        return PROGRAM.withDependencies(new DependencyRules(false, List.of(new Condition(kind, job, 0))))
+        return PROGRAM.withDependencies(
+                        new DependencyRules(false, List.of(new Condition(kind, job, 0))))
                 .withInputs(List.of(job));
     }
 
@@ -113,7 +115,8 @@ class ResultLifeTest {
         assertThat(isPlaced(t.submit(after(Kind.AFTERANY, job)))).isTrue();
         long colleague = t.submit(after(Kind.AFTEROK, job).withUser("bob"));
         assertThat(isPlaced(colleague)).isTrue();
-        assertThat(t.state().results().input(t.state(), t.job(colleague).spec(), job).sources()).isEmpty();
+        assertThat(t.state().results().input(t.state(), t.job(colleague).spec(), job).sources())
+                .isEmpty();
         assertThat(t.state().results().input(t.state(), after(Kind.AFTEROK, job), job).sources())
                 .as("without tokens")
                 .hasSize(1);
@@ -126,7 +129,9 @@ class ResultLifeTest {
         long handler = t.submit(after(Kind.AFTERNOTOK, reader));
         var disk = new Place(first, "");
 
-        t.ask(new ResultCommand.DropPlace(t.now, job, new Part.Id(1, disk), disk, "the disk was full"));
+        t.ask(
+                new ResultCommand.DropPlace(
+                        t.now, job, new Part.Id(1, disk), disk, "the disk was full"));
 
         assertThat(t.stateOf(reader)).isEqualTo(JobState.FAILED);
         assertThat(t.job(reader).message()).contains("the disk was full");
@@ -137,12 +142,18 @@ class ResultLifeTest {
     void inputsAreTheJobsThatSatisfiedTheDependencies() {
         long failed = t.submit(PROGRAM.withHeld(true));
         long good = t.submit(PROGRAM);
-        var either = new DependencyRules(
-                true, List.of(new Condition(Kind.AFTEROK, failed, 0), new Condition(Kind.AFTEROK, good, 0)));
+        var either =
+                new DependencyRules(
+                        true,
+                        List.of(
+                                new Condition(Kind.AFTEROK, failed, 0),
+                                new Condition(Kind.AFTEROK, good, 0)));
         long any = t.submit(PROGRAM.withDependencies(either).withInputs(List.of(failed, good)));
         long changed = t.submit(after(Kind.AFTEROK, failed));
 
-        t.ask(new Command.SetDependencies(t.now, changed, after(Kind.AFTEROK, good).dependencies(), "unknown"));
+        t.ask(
+                new Command.SetDependencies(
+                        t.now, changed, after(Kind.AFTEROK, good).dependencies(), "unknown"));
         end(good, WorkerExit.SUCCESS, true);
 
         assertThat(t.job(any).spec().inputs()).containsExactly(good);
@@ -171,9 +182,13 @@ class ResultLifeTest {
         var part = new Part.Id(1, new Place(first, ""));
         t.ask(new Command.DrainNode(t.now, first, "ada", ""));
 
-        assertThat(t.refusal(new Command.RemoveNode(t.now, first, "ada")).message()).contains("only copy");
+        assertThat(t.refusal(new Command.RemoveNode(t.now, first, "ada")).message())
+                .contains("only copy");
 
-        t.ask(new ResultCommand.SealParts(t.now, List.of(new ResultCommand.Sealed(job, part, new Part.Seal("ab", 1, 1)))));
+        t.ask(
+                new ResultCommand.SealParts(
+                        t.now,
+                        List.of(new ResultCommand.Sealed(job, part, new Part.Seal("ab", 1, 1)))));
         t.ask(new ResultCommand.AddPlace(t.now, job, part, other));
         t.ask(new Command.RemoveNode(t.now, first, "ada"));
         assertThat(t.state().node(first)).isNull();

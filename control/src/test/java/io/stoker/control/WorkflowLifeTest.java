@@ -94,7 +94,9 @@ class WorkflowLifeTest {
         int small = t.joinReal("small", 2, 0);
         long writer = t.submit(program(4));
         t.startAll(writer);
-        t.ask(new Command.ReportWorkerExited(t.now, writer, t.epochOf(writer), 0, WorkerExit.SUCCESS, 0, 0, true));
+        t.ask(
+                new Command.ReportWorkerExited(
+                        t.now, writer, t.epochOf(writer), 0, WorkerExit.SUCCESS, 0, 0, true));
 
         long unrelated = t.submit(program(1));
         long reader = t.submit(program(1).withInputs(List.of(writer)));

@@ -84,7 +84,6 @@ public record JobSpec(
     /// The user of a job that was submitted without a token and names nobody.
     public static final String NO_USER = "unknown";
 
-
     /// Stands before the name of a variable whose value is a secret: the environment holds only the
     /// secret's name, and the node that runs the job has its value.
     public static final String SECRET = "secret:";

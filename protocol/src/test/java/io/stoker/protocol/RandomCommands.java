@@ -149,7 +149,8 @@ final class RandomCommands extends RandomCluster {
                             whole(),
                             exit(),
                             at % 2 * 5_000,
-                            at % 3 * 7_000, false);
+                            at % 3 * 7_000,
+                            false);
             case 12 -> new Command.RegisterNode(at, node(), text(0, 20), list(4, this::running));
             case 13 -> new Command.SuspectNode(at, whole());
             case 14 -> new Command.ClearSuspicion(at, whole());

@@ -184,7 +184,10 @@ public record Descriptor(int number) implements AutoCloseable {
                 Libc.function(
                         "lseek",
                         FunctionDescriptor.of(
-                                ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
+                                ValueLayout.JAVA_LONG,
+                                ValueLayout.JAVA_INT,
+                                ValueLayout.JAVA_LONG,
+                                ValueLayout.JAVA_INT));
 
         private Seek() {}
     }

@@ -150,9 +150,10 @@ final class Ends {
     private static WorkerExit succeeded(WorkerDirectory directory, Consumer<Path> slow) {
         WorkerExit kept = OutputPromise.check(directory, slow);
         if (kept.code() == 0) {
-            kept = collect(directory, ResultSync.TIMEOUT_MILLIS)
-                    .map(why -> new WorkerExit(1, Cause.USER_ERROR, why))
-                    .orElseGet(() -> new ResultSync(directory).await(slow));
+            kept =
+                    collect(directory, ResultSync.TIMEOUT_MILLIS)
+                            .map(why -> new WorkerExit(1, Cause.USER_ERROR, why))
+                            .orElseGet(() -> new ResultSync(directory).await(slow));
         }
         if (kept.code() != 0) {
             directory.explain(kept.message());
@@ -163,18 +164,24 @@ final class Ends {
     /// {@return why what the worker wrote beside its code is no part of its result}
     private static Optional<String> collect(WorkerDirectory directory, long timeoutMillis) {
         var beside = new BesideCode(directory);
-        Supplier<String> collect = () -> {
-            try {
-                beside.collect();
-                return "";
-            } catch (IOException failed) {
-                return ArchiveReader.describe(failed);
-            }
-        };
-        String problem = beside.isLocal()
-                ? collect.get()
-                : new BlockingCall<>(collect::get).await(timeoutMillis).orElse("nodeOutputs does not answer");
-        return Optional.of("the files in its own directory could not be added to its result: " + problem)
+        Supplier<String> collect =
+                () -> {
+                    try {
+                        beside.collect();
+                        return "";
+                    } catch (IOException failed) {
+                        return ArchiveReader.describe(failed);
+                    }
+                };
+        String problem =
+                beside.isLocal()
+                        ? collect.get()
+                        : new BlockingCall<>(collect::get)
+                                .await(timeoutMillis)
+                                .orElse("nodeOutputs does not answer");
+        return Optional.of(
+                        "the files in its own directory could not be added to its result: "
+                                + problem)
                 .filter(_ -> !problem.isEmpty());
     }
 

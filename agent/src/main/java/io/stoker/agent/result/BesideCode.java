@@ -41,14 +41,24 @@ public record BesideCode(WorkerDirectory worker) {
     public void note(PartFolder part, int rank, boolean keeps) throws IOException {
         Files.writeString(
                 worker.path().resolve(NOTE),
-                String.join("\0", part.outputs().toString(), part.beside().toString(), Integer.toString(keeps ? rank : -1)));
+                String.join(
+                        "\0",
+                        part.outputs().toString(),
+                        part.beside().toString(),
+                        Integer.toString(keeps ? rank : -1)));
     }
 
     private Optional<Note> note() {
         try {
-            String[] words = SmallFile.regularText(worker.path().resolve(NOTE), WorkerDirectory.MOST_FILE_BYTES).split("\0", -1);
+            String[] words =
+                    SmallFile.regularText(
+                                    worker.path().resolve(NOTE), WorkerDirectory.MOST_FILE_BYTES)
+                            .split("\0", -1);
             Path beside = Path.of(words[1]);
-            return Optional.of(new Note(new PartFolder(Path.of(words[0]), beside, beside), Integer.parseInt(words[2])));
+            return Optional.of(
+                    new Note(
+                            new PartFolder(Path.of(words[0]), beside, beside),
+                            Integer.parseInt(words[2])));
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException none) {
             return Optional.empty();
         }
@@ -59,7 +69,11 @@ public record BesideCode(WorkerDirectory worker) {
             return List.of();
         }
         return new FolderScan()
-                .add(worker.work(), worker.files(), rank + 1, Optional.of(new WrittenFiles(worker, FileRights.OWN)))
+                .add(
+                        worker.work(),
+                        worker.files(),
+                        rank + 1,
+                        Optional.of(new WrittenFiles(worker, FileRights.OWN)))
                 .entries();
     }
 
@@ -74,12 +88,14 @@ public record BesideCode(WorkerDirectory worker) {
     /// {@return whether the worker's end adds its files to the result}
     boolean isCollected() {
         // A result stays while its job may run again, so what has filled the disk must not join it.
-        return note().filter(one -> one.rank() >= 0).isPresent() && DiskNote.of(worker).why().isEmpty();
+        return note().filter(one -> one.rank() >= 0).isPresent()
+                && DiskNote.of(worker).why().isEmpty();
     }
 
     /// Gives a worker that resumes what its rank had written, over the files of its upload.
     public void restore() throws IOException {
-        if (note().orElse(null) instanceof Note(PartFolder part, int rank) && ranks(part).contains(rank)) {
+        if (note().orElse(null) instanceof Note(PartFolder part, int rank)
+                && ranks(part).contains(rank)) {
             Path kept = part.beside(rank);
             link(new FolderScan().add(kept, worker.files(), 0).entries(), kept, worker.work());
             Files.writeString(worker.path().resolve(RESTORED), "");
@@ -112,14 +128,16 @@ public record BesideCode(WorkerDirectory worker) {
     }
 
     private void removeDeleted(Path kept) throws IOException {
-        for (ResultEntry.Builder entry : new FolderScan().add(kept, worker.files(), 0).entries().reversed()) {
+        for (ResultEntry.Builder entry :
+                new FolderScan().add(kept, worker.files(), 0).entries().reversed()) {
             Path path = ResultPaths.toPath(entry.getPath());
-            worker.files().access(() -> {
-                if (kindOf(worker.work().resolve(path)).isEmpty()) {
-                    Files.delete(kept.resolve(path));
-                }
-                return null;
-            });
+            worker.files()
+                    .access(() -> {
+                        if (kindOf(worker.work().resolve(path)).isEmpty()) {
+                            Files.delete(kept.resolve(path));
+                        }
+                        return null;
+                    });
         }
     }
 
@@ -129,16 +147,18 @@ public record BesideCode(WorkerDirectory worker) {
     }
 
     private void link(List<ResultEntry.Builder> entries, Path from, Path to) throws IOException {
-        worker.files().access(() -> {
-            for (ResultEntry.Builder entry : entries) {
-                Path path = ResultPaths.toPath(entry.getPath());
-                link(entry, from.resolve(path), to.resolve(path));
-            }
-            return null;
-        });
+        worker.files()
+                .access(() -> {
+                    for (ResultEntry.Builder entry : entries) {
+                        Path path = ResultPaths.toPath(entry.getPath());
+                        link(entry, from.resolve(path), to.resolve(path));
+                    }
+                    return null;
+                });
     }
 
-    private static void link(ResultEntry.Builder entry, Path original, Path place) throws IOException {
+    private static void link(ResultEntry.Builder entry, Path original, Path place)
+            throws IOException {
         boolean isFolder = kindOf(place).orElse(false);
         if (entry.getKind() == ResultEntry.Kind.FOLDER && isFolder) {
             return;
@@ -148,22 +168,29 @@ public record BesideCode(WorkerDirectory worker) {
         }
         Files.deleteIfExists(place);
         switch (entry.getKind()) {
-            case FOLDER -> Files.createDirectory(place, FileModes.attributes(place, entry.getMode() | 0700));
+            case FOLDER ->
+                    Files.createDirectory(
+                            place, FileModes.attributes(place, entry.getMode() | 0700));
             case LINK -> Files.createSymbolicLink(place, ResultPaths.toPath(entry.getTarget()));
             case FILE, REMOVED, UNRECOGNIZED -> {
                 try {
                     Files.createLink(place, original);
                 } catch (FileSystemException otherDisk) {
-                    Files.copy(original, place, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+                    Files.copy(
+                            original,
+                            place,
+                            StandardCopyOption.COPY_ATTRIBUTES,
+                            LinkOption.NOFOLLOW_LINKS);
                 }
             }
         }
     }
 
-    /// {@return whether the job's result has files on this node} It touches `nodeOutputs`, which may
-    /// hang.
+    /// {@return whether the job's result has files on this node} It touches `nodeOutputs`, which
+    /// may hang.
     public boolean hasResult() {
-        return note().map(one -> hasEntries(one.part().outputs()) || hasEntries(one.part().beside()))
+        return note().map(
+                        one -> hasEntries(one.part().outputs()) || hasEntries(one.part().beside()))
                 // An agent of release 0.5.0 has started it, and noted no folder.
                 .orElseGet(() -> worker.shim().isPresent());
     }

@@ -43,10 +43,16 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
         PartFolder own = PartFolder.of(results.directories(), worker.order());
         PartFolder.passable(own.notes().resolveSibling(""));
         try (var _ = results.locks().lock(own.notes());
-                FileChannel lock = FileChannel.open(own.note("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                FileChannel lock =
+                        FileChannel.open(
+                                own.note("lock"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE)) {
             lockAgainstOtherNodes(lock);
             recover(own);
-            if (PartFolder.read(own.note("start")).filter(one -> one.getAttempt() >= worker.order().attempt()).isEmpty()) {
+            if (PartFolder.read(own.note("start"))
+                    .filter(one -> one.getAttempt() >= worker.order().attempt())
+                    .isEmpty()) {
                 bringWithRetries(own);
             }
         }
@@ -89,18 +95,23 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
                 bring(own, leader, leftOut);
                 return;
             } catch (TreeCopy.LayerFailure failed) {
-                boolean lasting = failed.failure.kind() == ResultException.Kind.GONE
-                        || failed.failure.kind() == ResultException.Kind.REFUSED;
+                boolean lasting =
+                        failed.failure.kind() == ResultException.Kind.GONE
+                                || failed.failure.kind() == ResultException.Kind.REFUSED;
                 if (lasting || System.nanoTime() - endsAt > 0) {
                     leftOut.add(failed.layer);
-                    worker.directory().explain(
-                            "the job goes on without files of attempt %d: %s"
-                                    .formatted(failed.layer.getFolder().getAttempt(), failed.failure.getMessage()));
+                    worker.directory()
+                            .explain(
+                                    "the job goes on without files of attempt %d: %s"
+                                            .formatted(
+                                                    failed.layer.getFolder().getAttempt(),
+                                                    failed.failure.getMessage()));
                     continue;
                 }
             } catch (IOException failed) {
                 if (System.nanoTime() - endsAt > 0
-                        || ResultException.of(failed, ResultException.Kind.AWAY).kind() != ResultException.Kind.AWAY) {
+                        || ResultException.of(failed, ResultException.Kind.AWAY).kind()
+                                != ResultException.Kind.AWAY) {
                     throw failed;
                 }
             } finally {
@@ -110,15 +121,21 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
         }
     }
 
-    private void bring(PartFolder own, Exchange leader, Set<ResultLayer> leftOut) throws IOException {
-        ResultPlan plan = leader.ask(ResultRequest.newBuilder().setEarlier(worker.name()), ResultPlan.parser());
+    private void bring(PartFolder own, Exchange leader, Set<ResultLayer> leftOut)
+            throws IOException {
+        ResultPlan plan =
+                leader.ask(
+                        ResultRequest.newBuilder().setEarlier(worker.name()), ResultPlan.parser());
         ResultLayer here = ownLayer(plan.getOwnAttempt());
         var layers = new LinkedHashMap<ResultLayer, ResultManifest>();
         try {
             layers.put(here, results.scan(own, here.getFolder(), ResultRequest.Listing.LIVE));
         } catch (IOException unreadable) {
             // Such as one with too many files. The job can still go on in it.
-            worker.directory().explain("the job's earlier files are not merged: " + ArchiveReader.describe(unreadable));
+            worker.directory()
+                    .explain(
+                            "the job's earlier files are not merged: "
+                                    + ArchiveReader.describe(unreadable));
             return;
         }
         Function<ResultLayer, ResultSource> sources = layer -> layer.getLocal() ? results : leader;
@@ -126,8 +143,14 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
         for (ResultLayer layer : plan.getLayersList()) {
             try {
                 if (!leftOut.contains(layer)) {
-                    layers.put(layer, Manifests.checked(
-                            layer.getFolder(), sources.apply(layer).list(layer.getFolder(), ResultRequest.Listing.HASHED)));
+                    layers.put(
+                            layer,
+                            Manifests.checked(
+                                    layer.getFolder(),
+                                    sources.apply(layer)
+                                            .list(
+                                                    layer.getFolder(),
+                                                    ResultRequest.Listing.HASHED)));
                     inherited.addFolders(layer.getFolder());
                 }
             } catch (IOException failed) {
@@ -137,14 +160,16 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
         MergedResult merged = MergedResult.stored(layers);
         if (layers.size() > 1) {
             Path next = worker.createFolder(own.note("new"));
-            new TreeCopy(next, worker.files(), sources, worker.progress()).write(merged.items(), Map.of(here, own));
+            new TreeCopy(next, worker.files(), sources, worker.progress())
+                    .write(merged.items(), Map.of(here, own));
             replace(own, next);
         }
         PartFolder.write(own.note("start"), start(merged));
         if (layers.size() > 1) {
             leader.tell(ResultRequest.newBuilder().setInherited(inherited));
         }
-        Stream.concat(plan.getNotesList().stream(), merged.notes().stream()).forEach(worker.directory()::explain);
+        Stream.concat(plan.getNotesList().stream(), merged.notes().stream())
+                .forEach(worker.directory()::explain);
     }
 
     private ResultLayer ownLayer(int attempt) {
@@ -153,7 +178,8 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
                 .setLocal(true)
                 .setFolder(
                         ResultFolder.newBuilder()
-                                .setJobFolder(JobResult.empty(order.jobId(), order.spec(), 0).folder())
+                                .setJobFolder(
+                                        JobResult.empty(order.jobId(), order.spec(), 0).folder())
                                 .setRun(order.recovery().result().run())
                                 .setAttempt(attempt)
                                 .setRank(order.gang().rankOf(order.allocation().rank())))
@@ -194,7 +220,8 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
 
     private static Path requireFolder(Path path) throws IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw new ResultException(ResultException.Kind.REFUSED, path + " was replaced during its copy");
+            throw new ResultException(
+                    ResultException.Kind.REFUSED, path + " was replaced during its copy");
         }
         return path;
     }
@@ -210,7 +237,8 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
 
     /// {@return the note from which a later scan tells what this attempt has changed}
     private ResultManifest start(MergedResult merged) {
-        ResultManifest.Builder start = ResultManifest.newBuilder().setAttempt(worker.order().attempt());
+        ResultManifest.Builder start =
+                ResultManifest.newBuilder().setAttempt(worker.order().attempt());
         for (MergedResult.Item item : merged.items()) {
             String root = Manifests.storedPath(item.entry().toBuilder().setPath("").build());
             if (!item.entry().getPath().isEmpty()) {

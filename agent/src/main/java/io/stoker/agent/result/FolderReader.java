@@ -63,7 +63,9 @@ final class FolderReader implements Closeable {
     /// Opens a folder that its user may have replaced by a link.
     static OpenFolder open(Path root) throws IOException {
         OpenFolder opened = OpenFolder.of(root, FileRights.OWN);
-        Object named = Files.readAttributes(root, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).fileKey();
+        Object named =
+                Files.readAttributes(root, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                        .fileKey();
         if (!opened.attributes(Path.of(".")).fileKey().equals(named)) {
             opened.close();
             throw new IOException(root + ": expected a folder, found a link");
@@ -116,7 +118,8 @@ final class FolderReader implements Closeable {
                 ? FileStream.damaged(entry)
                 : new ResultException(
                         ResultException.Kind.AWAY,
-                        "'%s' changed while it was read; try again".formatted(ResultPaths.text(entry.getPath())));
+                        "'%s' changed while it was read; try again"
+                                .formatted(ResultPaths.text(entry.getPath())));
     }
 
     /// {@return a file's entry with the hashes of its chunks}

@@ -85,12 +85,15 @@ final class FolderScan {
 
         void children(OpenFolder folder, String path, int depth) throws IOException {
             if (depth > MAX_DEPTH) {
-                throw new IOException("'%.200s': expected at most %d nested folders".formatted(ResultPaths.text(path), MAX_DEPTH));
+                throw new IOException(
+                        "'%.200s': expected at most %d nested folders"
+                                .formatted(ResultPaths.text(path), MAX_DEPTH));
             }
             var names = new TreeSet<Path>();
             for (Path one : folder.entries()) {
                 names.add(one.getFileName());
-                if (entries.size() + names.size() > ArchiveWriter.MAX_ENTRIES && written.isEmpty()) {
+                if (entries.size() + names.size() > ArchiveWriter.MAX_ENTRIES
+                        && written.isEmpty()) {
                     throw new IOException(
                             "expected at most %d files and folders in a result, found more; pack them into an archive"
                                     .formatted(ArchiveWriter.MAX_ENTRIES));
@@ -109,7 +112,8 @@ final class FolderScan {
             }
         }
 
-        private void child(OpenFolder folder, Path name, String path, int depth) throws IOException {
+        private void child(OpenFolder folder, Path name, String path, int depth)
+                throws IOException {
             var found = (PosixFileAttributes) folder.attributes(name);
             Path file = folder.path().resolve(name);
             if (written.isPresent() && !written.get().mayHold(file, found.isDirectory())) {
@@ -119,7 +123,10 @@ final class FolderScan {
                     ResultEntry.newBuilder()
                             .setPath(path)
                             .setBeside(beside)
-                            .setMode(found.permissions().stream().mapToInt(one -> 0400 >> one.ordinal()).sum())
+                            .setMode(
+                                    found.permissions().stream()
+                                            .mapToInt(one -> 0400 >> one.ordinal())
+                                            .sum())
                             .setModifiedNanos(found.lastModifiedTime().to(TimeUnit.NANOSECONDS));
             if (found.isDirectory()) {
                 try (OpenFolder inner = folder.folder(name)) {
@@ -152,7 +159,11 @@ final class FolderScan {
             long size = found.size();
             entry.setKind(ResultEntry.Kind.FILE)
                     .setSize(size)
-                    .setSparse(size > SMALL_BYTES && Inode.of(file).filter(one -> one.bytes() < size).isPresent());
+                    .setSparse(
+                            size > SMALL_BYTES
+                                    && Inode.of(file)
+                                            .filter(one -> one.bytes() < size)
+                                            .isPresent());
             if (firstNames.putIfAbsent(found.fileKey(), entries.size()) instanceof Integer first) {
                 entries.get(first).setInode(first + 1);
                 entry.setInode(first + 1);

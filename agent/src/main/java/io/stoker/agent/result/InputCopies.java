@@ -66,16 +66,25 @@ public final class InputCopies {
 
     /// Notes that a worker reads a folder, which then stays as long as it runs.
     synchronized void use(WorkerDirectory worker, Path folder) throws IOException {
-        Files.writeString(worker.path().resolve(NOTE), folder + "\0", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                worker.path().resolve(NOTE),
+                folder + "\0",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         if (folder.startsWith(root)) {
-            boolean _ = folder.resolveSibling("").toFile().setLastModified(System.currentTimeMillis());
+            boolean _ =
+                    folder.resolveSibling("").toFile().setLastModified(System.currentTimeMillis());
         }
     }
 
     /// {@return the folders that a worker reads}
     public static List<Path> usedBy(WorkerDirectory worker) {
         try {
-            return Stream.of(SmallFile.regularText(worker.path().resolve(NOTE), WorkerDirectory.MOST_FILE_BYTES).split("\0"))
+            return Stream.of(
+                            SmallFile.regularText(
+                                            worker.path().resolve(NOTE),
+                                            WorkerDirectory.MOST_FILE_BYTES)
+                                    .split("\0"))
                     .distinct()
                     .map(Path::of)
                     .toList();
@@ -112,7 +121,9 @@ public final class InputCopies {
     private void makeRoom(long bytes, List<Path> removed) throws IOException {
         long wanted = bytes + writing.values().stream().mapToLong(Long::longValue).sum();
         long overLimit =
-                limitBytes == 0 ? 0 : wanted - limitBytes + finished().mapToLong(DiskUse::bytes).sum();
+                limitBytes == 0
+                        ? 0
+                        : wanted - limitBytes + finished().mapToLong(DiskUse::bytes).sum();
         long lacking = Math.max(overLimit, DiskSpace.of(root()).shortOf(bytes));
         long freed = 0;
         for (Path copy : lacking > 0 ? unused() : List.<Path>of()) {
@@ -122,13 +133,16 @@ public final class InputCopies {
             }
         }
         DiskSpace disk = DiskSpace.of(root);
-        if (freed < overLimit || disk.totalBytes() > 0 && disk.freeBytes() + freed < bytes + disk.nearlyFullBytes()) {
+        if (freed < overLimit
+                || disk.totalBytes() > 0
+                        && disk.freeBytes() + freed < bytes + disk.nearlyFullBytes()) {
             throw new ResultException(
                     ResultException.Kind.NO_ROOM,
                     freed < overLimit
                             ? "this node's copies of inputs would take more than the %s that nodeOutputLimit allows"
                                     .formatted(Cleanup.size(limitBytes))
-                            : "this node's disk has no room for its %s".formatted(Cleanup.size(bytes)));
+                            : "this node's disk has no room for its %s"
+                                    .formatted(Cleanup.size(bytes)));
         }
     }
 
@@ -143,7 +157,8 @@ public final class InputCopies {
     private List<Path> unused() {
         Set<Path> used = new HashSet<>();
         for (WorkerKey key : running) {
-            usedBy(WorkerDirectory.of(directories.workers(), key)).forEach(one -> used.add(one.resolveSibling("")));
+            usedBy(WorkerDirectory.of(directories.workers(), key))
+                    .forEach(one -> used.add(one.resolveSibling("")));
         }
         return finished()
                 .filter(copy -> !used.contains(copy))
@@ -158,8 +173,8 @@ public final class InputCopies {
         return Files.move(copy, root.resolve(Cleanup.REMOVED + UUID.randomUUID()));
     }
 
-    /// Deletes the unused copies that are old, and all of them when less than a fifth of the disk is
-    /// free.
+    /// Deletes the unused copies that are old, and all of them when less than a fifth of the disk
+    /// is free.
     ///
     /// @return how many
     public int prune(long now) throws IOException {
@@ -169,7 +184,8 @@ public final class InputCopies {
             for (Path copy : unused()) {
                 if (disk.freeBytes() < disk.totalBytes() / 5
                         || !Character.isDigit(copy.getFileName().toString().charAt(0))
-                        || Cleanup.expired(copy.toFile().lastModified(), KEEP_TIME.toMillis(), now)) {
+                        || Cleanup.expired(
+                                copy.toFile().lastModified(), KEEP_TIME.toMillis(), now)) {
                     removed.add(remove(copy));
                 }
             }

@@ -30,7 +30,8 @@ public record NodeFolders(NodeResults results, ResultSource kept) implements Res
     }
 
     @Override
-    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+            throws IOException {
         return sourceOf(folder).list(folder, listing);
     }
 
@@ -39,8 +40,8 @@ public record NodeFolders(NodeResults results, ResultSource kept) implements Res
         return sourceOf(folder).read(folder, files);
     }
 
-    /// The job has chosen the path, so it is read with its user's rights, and only if it leads
-    /// into the job's own folders.
+    /// The job has chosen the path, so it is read with its user's rights, and only if it leads into
+    /// the job's own folders.
     private Reported reported(ResultFolder folder) throws IOException {
         Directories directories = results.directories();
         var worker = new WorkerKey(folder.getJobId(), folder.getEpoch(), folder.getMember());
@@ -53,7 +54,9 @@ public record NodeFolders(NodeResults results, ResultSource kept) implements Res
             Path real = files.access(() -> Path.of(folder.getPath()).toRealPath());
             if (real.getNameCount() == 0 || !directories.mayHaveSaved(worker, real)) {
                 throw new ResultException(
-                        ResultException.Kind.REFUSED, folder.getPath() + " is outside the folders that this node has for the job");
+                        ResultException.Kind.REFUSED,
+                        folder.getPath()
+                                + " is outside the folders that this node has for the job");
             }
             return new Reported(real, files);
         } catch (NoSuchFileException gone) {
@@ -64,7 +67,8 @@ public record NodeFolders(NodeResults results, ResultSource kept) implements Res
     /// A checkpoint where its job has left it.
     private record Reported(Path path, UserFiles rights) implements ResultSource {
         @Override
-        public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+        public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+                throws IOException {
             ResultManifest.Builder manifest = ResultManifest.newBuilder();
             new FolderScan().addItself(path, rights).entries().forEach(manifest::addEntries);
             return manifest.build();
@@ -72,7 +76,8 @@ public record NodeFolders(NodeResults results, ResultSource kept) implements Res
 
         @Override
         public InputStream read(ResultFolder folder, List<ResultEntry> files) {
-            return new FolderReader(_ -> path.resolveSibling(""), Optional.of(rights)).stream(files);
+            return new FolderReader(_ -> path.resolveSibling(""), Optional.of(rights))
+                    .stream(files);
         }
     }
 }

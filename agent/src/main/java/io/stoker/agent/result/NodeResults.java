@@ -45,7 +45,8 @@ public final class NodeResults implements ResultSource {
     }
 
     @Override
-    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+            throws IOException {
         if (folder.getKind() == ResultFolder.Kind.WORK) {
             return listWork(folder);
         }
@@ -75,14 +76,18 @@ public final class NodeResults implements ResultSource {
         if (Files.notExists(part.outputs()) && Files.notExists(part.beside())) {
             throw new ResultException(
                     ResultException.Kind.GONE,
-                    directories.deletions().explain(part.outputs()).orElse("its folder is gone from the node's disk"));
+                    directories
+                            .deletions()
+                            .explain(part.outputs())
+                            .orElse("its folder is gone from the node's disk"));
         }
         return part;
     }
 
     private WorkerDirectory worker(ResultFolder folder) {
         return WorkerDirectory.of(
-                directories.workers(), new WorkerKey(folder.getJobId(), folder.getEpoch(), folder.getMember()));
+                directories.workers(),
+                new WorkerKey(folder.getJobId(), folder.getEpoch(), folder.getMember()));
     }
 
     private ResultManifest listWork(ResultFolder folder) throws IOException {
@@ -101,14 +106,23 @@ public final class NodeResults implements ResultSource {
         boolean earlier = listing == ResultRequest.Listing.EARLIER;
         ResultManifest start =
                 PartFolder.read(part.note("start"))
-                        .orElse(ResultManifest.newBuilder().setAttempt(folder.getAttempt() - (earlier ? 1 : 0)).build());
+                        .orElse(
+                                ResultManifest.newBuilder()
+                                        .setAttempt(folder.getAttempt() - (earlier ? 1 : 0))
+                                        .build());
         FolderScan found = scan(part);
         List<ResultEntry> entries = dated(found.entries(), start);
         entries.removeIf(entry -> earlier && entry.getAttempt() >= folder.getAttempt());
         return ResultManifest.newBuilder()
-                .setIdentity("%s %d %d %d".formatted(
-                        folder.getJobFolder(), folder.getSubmittedAt(), folder.getRun(), folder.getAttempt()))
-                .addAllEntries(listing == ResultRequest.Listing.LIVE ? entries : hashed(part, entries))
+                .setIdentity(
+                        "%s %d %d %d"
+                                .formatted(
+                                        folder.getJobFolder(),
+                                        folder.getSubmittedAt(),
+                                        folder.getRun(),
+                                        folder.getAttempt()))
+                .addAllEntries(
+                        listing == ResultRequest.Listing.LIVE ? entries : hashed(part, entries))
                 .addAllSkipped(found.skipped())
                 .build();
     }
@@ -151,7 +165,8 @@ public final class NodeResults implements ResultSource {
         return entries;
     }
 
-    private static List<ResultEntry> hashed(PartFolder part, List<ResultEntry> entries) throws IOException {
+    private static List<ResultEntry> hashed(PartFolder part, List<ResultEntry> entries)
+            throws IOException {
         var all = new ArrayList<ResultEntry>(entries.size());
         var byInode = new HashMap<Integer, ResultEntry>();
         try (var reader = new FolderReader(part::root)) {
@@ -159,11 +174,12 @@ public final class NodeResults implements ResultSource {
                 if (entry.getKind() != ResultEntry.Kind.FILE) {
                     all.add(entry);
                 } else if (byInode.get(entry.getInode()) instanceof ResultEntry same) {
-                    all.add(same.toBuilder()
-                            .setPath(entry.getPath())
-                            .setBeside(entry.getBeside())
-                            .setAttempt(entry.getAttempt())
-                            .build());
+                    all.add(
+                            same.toBuilder()
+                                    .setPath(entry.getPath())
+                                    .setBeside(entry.getBeside())
+                                    .setAttempt(entry.getAttempt())
+                                    .build());
                 } else {
                     all.add(reader.hashed(entry));
                     if (entry.getInode() != 0) {
@@ -189,11 +205,13 @@ public final class NodeResults implements ResultSource {
     ///
     /// @param manifest the file, whose time is that of the last check
     /// @return whether the folder also holds nothing else
-    static boolean verify(PartFolder part, Path manifest, ResultManifest sealed) throws IOException {
+    static boolean verify(PartFolder part, Path manifest, ResultManifest sealed)
+            throws IOException {
         FileTime began = FileTime.from(Instant.now());
         long checkedAt = Files.getLastModifiedTime(manifest).toMillis();
         var found = new HashMap<String, ResultEntry>();
-        scan(part).entries().stream().map(ResultEntry.Builder::build)
+        scan(part).entries().stream()
+                .map(ResultEntry.Builder::build)
                 .forEach(entry -> found.put(Manifests.storedPath(entry), entry));
         try (var reader = new FolderReader(part::root)) {
             for (ResultEntry entry : sealed.getEntriesList()) {

@@ -76,7 +76,10 @@ public final class OutputWatch implements AutoCloseable {
     private void report(WorkerKey key) {
         writers.add(key);
         FromAgent.Builder message = FromAgent.newBuilder();
-        message.getWroteFilesBuilder().setJobId(key.jobId()).setEpoch(key.epoch()).setRank(key.rank());
+        message.getWroteFilesBuilder()
+                .setJobId(key.jobId())
+                .setEpoch(key.epoch())
+                .setRank(key.rank());
         leader.accept(message.build());
     }
 

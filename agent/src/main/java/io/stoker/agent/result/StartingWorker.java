@@ -34,7 +34,9 @@ public record StartingWorker(
     }
 
     ResultRequest.Worker.Builder name() {
-        return ResultRequest.Worker.newBuilder().setEpoch(order.epoch()).setMember(order.allocation().rank());
+        return ResultRequest.Worker.newBuilder()
+                .setEpoch(order.epoch())
+                .setMember(order.allocation().rank());
     }
 
     UserFiles files() {

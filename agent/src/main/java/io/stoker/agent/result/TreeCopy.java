@@ -34,7 +34,11 @@ import java.util.function.Function;
 /// @param files the rights with which it writes
 /// @param sources gives the source of a layer
 /// @param progress runs for each chunk and file, and throws to end the copy
-record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource> sources, Runnable progress) {
+record TreeCopy(
+        Path target,
+        UserFiles files,
+        Function<ResultLayer, ResultSource> sources,
+        Runnable progress) {
 
     private static final long ROOM_CHECK_BYTES = 16 << 20;
 
@@ -56,14 +60,18 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
     static long bytes(List<MergedResult.Item> items) {
         var inodes = new HashSet<List<Object>>();
         return items.stream()
-                .filter(one -> one.entry().getInode() == 0 || inodes.add(List.of(one.layer(), one.entry().getInode())))
+                .filter(one ->
+                        one.entry().getInode() == 0
+                                || inodes.add(List.of(one.layer(), one.entry().getInode())))
                 .map(MergedResult.Item::entry)
-                .mapToLong(one -> one.getSparse() && one.getHashed() ? FileStream.length(one) : one.getSize())
+                .mapToLong(one ->
+                        one.getSparse() && one.getHashed() ? FileStream.length(one) : one.getSize())
                 .sum();
     }
 
     /// @param linkable the folder of a layer whose files may be hard-linked and need no copy
-    void write(List<MergedResult.Item> items, Map<ResultLayer, PartFolder> linkable) throws IOException {
+    void write(List<MergedResult.Item> items, Map<ResultLayer, PartFolder> linkable)
+            throws IOException {
         for (MergedResult.Item item : items) {
             if (item.is(ResultEntry.Kind.FOLDER)) {
                 files.access(() -> Files.createDirectory(place(item)));
@@ -72,7 +80,8 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
         for (var layer : MergedResult.filesByLayer(items).entrySet()) {
             var copied = new ArrayList<MergedResult.Item>();
             for (MergedResult.Item file : layer.getValue()) {
-                if (!(linkable.get(layer.getKey()) instanceof PartFolder part) || !link(part, file)) {
+                if (!(linkable.get(layer.getKey()) instanceof PartFolder part)
+                        || !link(part, file)) {
                     copied.add(file);
                 }
             }
@@ -110,7 +119,8 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
         var firstNames = new HashMap<Integer, MergedResult.Item>();
         var distinct = new ArrayList<MergedResult.Item>();
         for (MergedResult.Item file : all) {
-            if (file.entry().getInode() == 0 || firstNames.putIfAbsent(file.entry().getInode(), file) == null) {
+            if (file.entry().getInode() == 0
+                    || firstNames.putIfAbsent(file.entry().getInode(), file) == null) {
                 distinct.add(file);
             }
         }
@@ -127,13 +137,15 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
             throw new LayerFailure(layer, failed);
         }
         for (MergedResult.Item file : all) {
-            if (firstNames.get(file.entry().getInode()) instanceof MergedResult.Item first && first != file) {
+            if (firstNames.get(file.entry().getInode()) instanceof MergedResult.Item first
+                    && first != file) {
                 files.access(() -> Files.createLink(place(file), place(first)));
             }
         }
     }
 
-    private void write(MergedResult.Item item, FileStream stream, AtomicLong uncheckedBytes) throws IOException {
+    private void write(MergedResult.Item item, FileStream stream, AtomicLong uncheckedBytes)
+            throws IOException {
         progress.run();
         ResultEntry entry = item.entry();
         long size = stream.begin(entry);
@@ -141,7 +153,11 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
             throw FileStream.damaged(entry);
         }
         try (SeekableByteChannel file =
-                files.access(() -> Files.newByteChannel(place(item), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
+                files.access(() ->
+                        Files.newByteChannel(
+                                place(item),
+                                StandardOpenOption.CREATE_NEW,
+                                StandardOpenOption.WRITE))) {
             stream.copy(
                     entry,
                     size,
@@ -152,7 +168,8 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
                             requireRoom();
                         }
                         fill(file, offset, entry);
-                        SparseFiles.write(file, offset, ByteBuffer.wrap(bytes, 0, length), entry.getSparse());
+                        SparseFiles.write(
+                                file, offset, ByteBuffer.wrap(bytes, 0, length), entry.getSparse());
                     });
             fill(file, size, entry);
             SparseFiles.extend(file, size);
@@ -161,7 +178,8 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
     }
 
     /// Zeros do not travel, but a file without holes gets none.
-    private static void fill(SeekableByteChannel file, long until, ResultEntry entry) throws IOException {
+    private static void fill(SeekableByteChannel file, long until, ResultEntry entry)
+            throws IOException {
         while (!entry.getSparse() && file.position() < until) {
             file.write(ByteBuffer.allocate((int) Math.min(until - file.position(), 64 << 10)));
         }
@@ -169,7 +187,8 @@ record TreeCopy(Path target, UserFiles files, Function<ResultLayer, ResultSource
 
     private void requireRoom() throws ResultException {
         if (DiskSpace.of(target).nearlyFull()) {
-            throw new ResultException(ResultException.Kind.NO_ROOM, "this node's disk is nearly full");
+            throw new ResultException(
+                    ResultException.Kind.NO_ROOM, "this node's disk is nearly full");
         }
     }
 

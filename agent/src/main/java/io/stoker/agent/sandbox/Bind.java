@@ -60,7 +60,10 @@ public record Bind(Path source, Path target, boolean readOnly) {
         if (binds.isEmpty()) {
             return inner;
         }
-        boolean shared = jobMounts && binds.stream().noneMatch(one -> one.target().equals(TMP) || one.readOnly());
+        boolean shared =
+                jobMounts
+                        && binds.stream()
+                                .noneMatch(one -> one.target().equals(TMP) || one.readOnly());
         WorkerCommand command = inner;
         for (Bind bind : binds.reversed()) {
             command = shared ? bind.hiddenFromNode(command) : command.after(bind.mount());

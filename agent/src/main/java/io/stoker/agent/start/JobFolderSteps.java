@@ -115,7 +115,10 @@ final class JobFolderSteps {
             ResultRules results = order.spec().results();
             OutputPromise.of(results, own, launch.rank()).write(directory);
             new BesideCode(directory)
-                    .note(PartFolder.of(directories, order), launch.rank(), ResultSteps.keepsOwnFiles(launch));
+                    .note(
+                            PartFolder.of(directories, order),
+                            launch.rank(),
+                            ResultSteps.keepsOwnFiles(launch));
             EndedFolders.note(directories, order.jobId(), order.spec());
             if (directories.keepMillis(results.keepMillis()) < results.keepMillis()) {
                 directory.explain(

@@ -71,9 +71,7 @@ final class UserSteps {
             }
             boolean many = launch.restored.isPresent() || launch.unpacked;
             launch.waitsFor(launch.directory.path(), many ? JobUser.CHOWN_TIMEOUT.toMillis() : 0);
-            var others =
-                    new ArrayList<>(
-                            List.of(directories.outputs(launch.order)));
+            var others = new ArrayList<>(List.of(directories.outputs(launch.order)));
             // A `checkpoint.path` keeps its owner.
             if (launch.job().checkpoint().path().isEmpty()) {
                 others.add(launch.checkpoints);

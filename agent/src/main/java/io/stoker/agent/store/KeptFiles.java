@@ -32,12 +32,13 @@ public record KeptFiles(CheckpointStore store) implements ResultSource {
             Origin origin = kept.origin();
             if (origin.epoch() == checkpoint.getEpoch() && origin.step() == checkpoint.getStep()) {
                 plan.addLayersBuilder()
-                        .setFolder(checkpoint.toBuilder()
-                                .setDigest(kept.id().toString())
-                                .setRank(origin.rank())
-                                .setPart(origin.part())
-                                .setParts(origin.parts())
-                                .setSubmittedAt(kept.savedAtMillis()));
+                        .setFolder(
+                                checkpoint.toBuilder()
+                                        .setDigest(kept.id().toString())
+                                        .setRank(origin.rank())
+                                        .setPart(origin.part())
+                                        .setParts(origin.parts())
+                                        .setSubmittedAt(kept.savedAtMillis()));
             }
         }
         return plan.build();
@@ -49,18 +50,27 @@ public record KeptFiles(CheckpointStore store) implements ResultSource {
 
     /// {@return where an entry appears: at or below the name of its checkpoint}
     private static String path(Manifest manifest, CheckpointEntry entry) {
-        String name = manifest.content().getName().isEmpty() ? "checkpoint" : manifest.content().getName();
+        String name =
+                manifest.content().getName().isEmpty()
+                        ? "checkpoint"
+                        : manifest.content().getName();
         return entry.getPath().isEmpty() ? name : name + "/" + entry.getPath();
     }
 
     @Override
-    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+            throws IOException {
         try (Loan loan = lend(folder)) {
             ResultManifest.Builder all = ResultManifest.newBuilder();
             for (CheckpointEntry entry : loan.content().content().getEntriesList()) {
                 all.addEntriesBuilder()
                         .setPath(path(loan.content(), entry))
-                        .setKind(entry.hasFile() ? ResultEntry.Kind.FILE : entry.hasLink() ? ResultEntry.Kind.LINK : ResultEntry.Kind.FOLDER)
+                        .setKind(
+                                entry.hasFile()
+                                        ? ResultEntry.Kind.FILE
+                                        : entry.hasLink()
+                                                ? ResultEntry.Kind.LINK
+                                                : ResultEntry.Kind.FOLDER)
                         .setMode(entry.getMode())
                         .setTarget(entry.getLink())
                         .setSize(entry.getFile().getSize())
@@ -98,7 +108,9 @@ public record KeptFiles(CheckpointStore store) implements ResultSource {
         public int read(byte[] into, int offset, int length) throws IOException {
             while (!piece.hasRemaining()) {
                 if (chunks.poll() instanceof Chunk next) {
-                    piece = ByteBuffer.wrap(reader.read(next.id(), next.length()), 0, next.length());
+                    piece =
+                            ByteBuffer.wrap(
+                                    reader.read(next.id(), next.length()), 0, next.length());
                 } else if (wanted.hasNext()) {
                     begin(wanted.next());
                 } else {

@@ -38,8 +38,8 @@ public final class TunnelDesk implements AutoCloseable {
     /// @param endIdle stops a worker that has been idle for too long
     public TunnelDesk(
             WorkerAccess workers,
- ResultDesk results,
- GpuMeters meters,
+            ResultDesk results,
+            GpuMeters meters,
             ScheduledExecutorService timer,
             Consumer<WorkerKey> endIdle) {
         this.workers = workers;

@@ -84,8 +84,8 @@ public record Directories(
         return all;
     }
 
-    /// {@return where a worker leaves its outputs} A task of an array has a place of its own in that
-    /// of the array.
+    /// {@return where a worker leaves its outputs} A task of an array has a place of its own in
+    /// that of the array.
     public Path outputs(Order.StartWorker order) {
         String first = JobResult.empty(order.jobId(), order.spec(), 0).folder();
         return outputs.resolve(JobResult.folder(first, order.recovery().result().run()));

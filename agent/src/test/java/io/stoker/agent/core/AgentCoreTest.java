@@ -469,7 +469,8 @@ class AgentCoreTest {
     void tellsAWorkerWhenTheBestTimeBetweenCheckpointsChanges() {
         register();
         Order.StartWorker plain = order(WORKER, saving(60_000));
-        Order.Recovery known = new Order.Recovery("", "", -1, 10_000, 1_824_000, 0, 0, ResultStart.FIRST);
+        Order.Recovery known =
+                new Order.Recovery("", "", -1, 10_000, 1_824_000, 0, 0, ResultStart.FIRST);
         step(
                 new AgentInput.StartOrdered(
                         new Order.StartWorker(

@@ -84,7 +84,8 @@ public record JobStatus(
         @Doc("of a running training; only for a single job") @Omitted
                 @Nullable Protection protection,
         @Doc("absent where nothing was measured") @Omitted @Nullable GpuUse gpuUse,
- @Doc("absent if the job has written no file; only for a single job") @Omitted @Nullable ResultStatus result) {
+        @Doc("absent if the job has written no file; only for a single job") @Omitted
+                @Nullable ResultStatus result) {
 
     public record Reason(String code, String message) {}
 

@@ -56,7 +56,7 @@ final class AgeCheck implements Check {
                         && job.heldBy().isEmpty()
                         && job.pausedUntil() == 0
                         && job.spec().dependencies().isNone()
- && InputRules.of(job.spec()).awaited() == 0
+                        && InputRules.of(job.spec()).awaited() == 0
                         && !PodJob.waits(job.spec());
         long age = state.lastAt() - job.pending().queuedAt();
         if (watch.runs && age != watch.millis) {

@@ -1,7 +1,6 @@
 package io.stoker.chaos.check;
 
 import io.stoker.chaos.Violation;
-import io.stoker.chaos.check.Check;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.ResultEvolver;
@@ -17,7 +16,9 @@ final class InputCheck implements Check {
             for (long input : job.spec().inputs()) {
                 InputResults results = state.results().input(state, job.spec(), input);
                 if (results.awaited(node -> ResultEvolver.isUp(state, node)).isPresent()) {
-                    throw new Violation("placed-without-input: %s lacks a part of job %d".formatted(Check.describe(job, state), input));
+                    throw new Violation(
+                            "placed-without-input: %s lacks a part of job %d"
+                                    .formatted(Check.describe(job, state), input));
                 }
             }
         }

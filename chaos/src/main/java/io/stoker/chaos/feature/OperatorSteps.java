@@ -91,7 +91,9 @@ final class OperatorSteps {
                     "secret" ->
                     new TeamSteps(client).run(step);
             case "access" -> access(step);
-            case "results" -> new ResultSteps(client, Draws.stream(step.number(1), "results")).run(step.number(2));
+            case "results" ->
+                    new ResultSteps(client, Draws.stream(step.number(1), "results"))
+                            .run(step.number(2));
             case "used-numbers" ->
                     client.send(at ->
                             new Command.SkipJobNumbers(

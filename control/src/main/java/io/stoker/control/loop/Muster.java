@@ -168,14 +168,16 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
 
     private static ResultStart result(ClusterState state, Job job) {
         JobResult own = state.results().get(job.id());
-        if (own == null && job.spec().inputs().isEmpty() || !state.has(ClusterFeature.SEALED_RESULTS)) {
+        if (own == null && job.spec().inputs().isEmpty()
+                || !state.has(ClusterFeature.SEALED_RESULTS)) {
             return ResultStart.FIRST;
         }
         return new ResultStart(
                 own == null ? 1 : own.current().number(),
                 own != null && !own.current().parts().isEmpty(),
                 job.spec().inputs().stream()
-                        .filter(id -> state.results().input(state, job.spec(), id).sources().isEmpty())
+                        .filter(id ->
+                                state.results().input(state, job.spec(), id).sources().isEmpty())
                         .toList());
     }
 

@@ -73,7 +73,8 @@ public final class DecommissionLoop implements Loop {
                 Decommission one = state.decommissions().get(name);
                 if (node == null || one == null) {
                     leaving.remove(name);
-                } else if (node.holders().isEmpty() && state.results().onlyOn(state, node).isEmpty()) {
+                } else if (node.holders().isEmpty()
+                        && state.results().onlyOn(state, node).isEmpty()) {
                     removal(now, state, node, one.by()).forEach(actions::propose);
                 }
             }

@@ -222,7 +222,8 @@ final class JobEvolver {
     }
 
     private static void submitted(ClusterState state, long at, Event.JobSubmitted e) {
-        var job = new Job(e.jobId(), state.parts.share(ResultEvolver.submitted(state, e.spec())), at);
+        var job =
+                new Job(e.jobId(), state.parts.share(ResultEvolver.submitted(state, e.spec())), at);
         job.pausedUntil = e.pausedUntil();
         job.heldBy = e.spec().held() ? e.spec().user() : "";
         state.nextJobId = e.jobId() + 1;

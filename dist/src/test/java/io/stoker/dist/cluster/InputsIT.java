@@ -182,7 +182,8 @@ class InputsIT {
         Files.setLastModifiedTime(Files.writeString(file, "evil\n"), time);
 
         for (String node : List.of("n1", "n2")) {
-            assertThat(submit(after(job, node), "true", "--wait").err()).contains("'a' was changed");
+            assertThat(submit(after(job, node), "true", "--wait").err())
+                    .contains("'a' was changed");
         }
         assertThat(shell().run("cp", job + ":", "got").err()).contains("'a' was changed");
         assertThat(folder.resolve("got/a")).doesNotExist();
@@ -212,7 +213,8 @@ class InputsIT {
             Shell shell = new Shell(folder).set("STOKER_SERVER", own.url());
             Files.writeString(
                     folder.resolve("write.yaml"),
-                    "{retries: 0, %s, run: 'touch $STOKER_OUTPUT_DIR/a; exit 3'}".formatted(on("n2")));
+                    "{retries: 0, %s, run: 'touch $STOKER_OUTPUT_DIR/a; exit 3'}"
+                            .formatted(on("n2")));
             Files.writeString(
                     folder.resolve("read.yaml"),
                     "{dependencies: 'afterany:1', %s, run: 'test ! -e $STOKER_INPUT_DIR/a'}"

@@ -106,11 +106,20 @@ class ResultTrialIT {
                     case GANG -> "workers: 2; gpus: 2";
                     case ARRAY -> "array: 0-1";
                 };
-        job = cluster.submit(
-                keys + "; checkpoint: {resumes: true, signal: none, grace: 1s}", PRODUCER.formatted(folder));
+        job =
+                cluster.submit(
+                        keys + "; checkpoint: {resumes: true, signal: none, grace: 1s}",
+                        PRODUCER.formatted(folder));
         writers().forEach(me -> TestWaits.await().until(() -> !holders("first", me).isEmpty()));
-        writers().forEach(me -> TestWaits.await().untilAsserted(() ->
-                assertThat(cluster.run("job", task(me))).containsPattern("open, on .*" + holders("first", me).getFirst())));
+        writers()
+                .forEach(me ->
+                        TestWaits.await()
+                                .untilAsserted(() ->
+                                        assertThat(cluster.run("job", task(me)))
+                                                .containsPattern(
+                                                        "open, on .*"
+                                                                + holders("first", me)
+                                                                        .getFirst())));
         String node = holders("first", 0).getFirst();
         if (during == During.MOVE) {
             cluster.run("drain", node);

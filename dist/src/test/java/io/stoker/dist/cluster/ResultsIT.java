@@ -62,7 +62,8 @@ class ResultsIT {
             assertThat(read(cluster, job))
                     .isEqualTo("./first:1\n./notes:1\n./notes:2\n./rows:1\n./rows:2\n./second:2\n");
             cluster.run("cp", job + ":", "got");
-            assertThat(folder.resolve("got").toFile().list()).containsOnly("first", "notes", "rows", "second");
+            assertThat(folder.resolve("got").toFile().list())
+                    .containsOnly("first", "notes", "rows", "second");
         }
     }
 
@@ -74,12 +75,15 @@ class ResultsIT {
             assertThat(cluster.end(job)).isEqualTo("COMPLETED");
             String reader = cluster.submit("dependencies: afterok:" + job, LIST);
 
-            assertThat(cluster.run("job", job)).contains("partial: the files of attempt 1 on node n1");
+            assertThat(cluster.run("job", job))
+                    .contains("partial: the files of attempt 1 on node n1");
             assertThat(cluster.run("why", reader)).contains("accept-partial " + job);
             assertThat(cluster.shell().run("cp", job + ":", "got").err()).contains("--partial");
             cluster.run("cp", "--partial", job + ":", "got");
-            assertThat(folder.resolve("got").toFile().list()).containsOnly("notes", "rows", "second");
-            assertThat(cluster.end(cluster.submit("dependencies: afterany:" + job, LIST))).isEqualTo("COMPLETED");
+            assertThat(folder.resolve("got").toFile().list())
+                    .containsOnly("notes", "rows", "second");
+            assertThat(cluster.end(cluster.submit("dependencies: afterany:" + job, LIST)))
+                    .isEqualTo("COMPLETED");
 
             Files.createFile(folder.resolve("over"));
             cluster.start("n1");
@@ -92,7 +96,10 @@ class ResultsIT {
     @Test
     void aRequeueKeepsTheEarlierResultAndResumesOnlyIfAsked() {
         try (SeparateNodes cluster = cluster("n1")) {
-            String job = cluster.submit("retries: 0", "echo $((STOKER_ATTEMPT + 1)) >> $STOKER_OUTPUT_DIR/rows");
+            String job =
+                    cluster.submit(
+                            "retries: 0",
+                            "echo $((STOKER_ATTEMPT + 1)) >> $STOKER_OUTPUT_DIR/rows");
             cluster.end(job);
 
             cluster.run("requeue", "--resume", job);
@@ -108,7 +115,8 @@ class ResultsIT {
     @Test
     void aNodeLeavesOnlyAfterItsResultsHaveMoved() {
         try (SeparateNodes cluster = cluster("n1")) {
-            String job = cluster.submit("retries: 0", "echo 1 | tee notes > $STOKER_OUTPUT_DIR/model");
+            String job =
+                    cluster.submit("retries: 0", "echo 1 | tee notes > $STOKER_OUTPUT_DIR/model");
             cluster.end(job);
 
             cluster.run("decommission", "--no-wait", "n1");
@@ -126,9 +134,15 @@ class ResultsIT {
     @Test
     void theStoreKeepsAResultWithoutAnyNode() throws IOException {
         Path store = folder.resolve("store");
-        try (var cluster = new SeparateNodes(folder, all -> all.with(Setting.RESULT_STORE, store.toString(), "test"), "n1")) {
-            String job = cluster.submit(
-                    "retries: 0", "cd $STOKER_OUTPUT_DIR; head -c 20000001 /dev/urandom > a; ln a b; seq 9 > c; md5sum a b c > sums");
+        try (var cluster =
+                new SeparateNodes(
+                        folder,
+                        all -> all.with(Setting.RESULT_STORE, store.toString(), "test"),
+                        "n1")) {
+            String job =
+                    cluster.submit(
+                            "retries: 0",
+                            "cd $STOKER_OUTPUT_DIR; head -c 20000001 /dev/urandom > a; ln a b; seq 9 > c; md5sum a b c > sums");
             cluster.end(job);
 
             cluster.run("decommission", "--no-wait", "n1");
@@ -137,7 +151,11 @@ class ResultsIT {
             cluster.run("cp", job + ":", "got");
             assertThat(Files.isSameFile(folder.resolve("got/a"), folder.resolve("got/b"))).isTrue();
             cluster.start("n2");
-            assertThat(cluster.end(cluster.submit("dependencies: afterok:" + job, "cd $STOKER_INPUT_DIR; md5sum -c sums")))
+            assertThat(
+                            cluster.end(
+                                    cluster.submit(
+                                            "dependencies: afterok:" + job,
+                                            "cd $STOKER_INPUT_DIR; md5sum -c sums")))
                     .isEqualTo("COMPLETED");
             cluster.run("delete-outputs", job);
             assertThat(store).isEmptyDirectory();
@@ -147,17 +165,23 @@ class ResultsIT {
     @Test
     void aSharedFolderIsReadInPlaceOnEveryNode() {
         Path shared = folder.resolve("shared");
-        try (var cluster = new SeparateNodes(folder, all -> all.with(Setting.NODE_OUTPUTS, shared.toString(), "test"), "n1")) {
+        try (var cluster =
+                new SeparateNodes(
+                        folder,
+                        all -> all.with(Setting.NODE_OUTPUTS, shared.toString(), "test"),
+                        "n1")) {
             String plain = cluster.submit("retries: 0", "echo 1 > $STOKER_OUTPUT_DIR/a");
             String beside = cluster.submit("retries: 0", "echo 1 | tee b > $STOKER_OUTPUT_DIR/a");
             cluster.run("wait", plain, beside);
             cluster.start("n2");
             cluster.lose("n1");
 
-            String reader = cluster.submit("dependencies: afterok:" + plain, "echo $STOKER_INPUT_DIR");
+            String reader =
+                    cluster.submit("dependencies: afterok:" + plain, "echo $STOKER_INPUT_DIR");
             cluster.end(reader);
 
-            assertThat(cluster.run("logs", reader).strip()).isEqualTo(shared.resolve(plain).toString());
+            assertThat(cluster.run("logs", reader).strip())
+                    .isEqualTo(shared.resolve(plain).toString());
             assertThat(read(cluster, beside)).isEqualTo("./a:1\n./b:1\n");
             assertThat(shared.resolve(beside + ".views")).isNotEmptyDirectory();
         }

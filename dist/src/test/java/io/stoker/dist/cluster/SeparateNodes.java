@@ -46,7 +46,11 @@ final class SeparateNodes implements AutoCloseable {
         Path data = folder.resolve("c1");
         this.controller =
                 ClusterProcess.start(
-                        new ClusterPlan(common.with(Setting.DATA_DIR, data.toString(), "test"), data, false, Optional.empty()));
+                        new ClusterPlan(
+                                common.with(Setting.DATA_DIR, data.toString(), "test"),
+                                data,
+                                false,
+                                Optional.empty()));
         Stream.of(nodes).forEach(this::start);
     }
 

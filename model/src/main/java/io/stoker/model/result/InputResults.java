@@ -35,10 +35,12 @@ public record InputResults(List<Source> sources, boolean required) {
         return new InputResults(sources, required);
     }
 
-    /// Waiting for a colleague's job grants none of its files. Only a cluster without tokens has jobs
-    /// without a user, and there everybody can read every job's files.
+    /// Waiting for a colleague's job grants none of its files. Only a cluster without tokens has
+    /// jobs without a user, and there everybody can read every job's files.
     public static boolean mayRead(String reader, String owner) {
-        return reader.equals(owner) || reader.equals(JobSpec.NO_USER) || owner.equals(JobSpec.NO_USER);
+        return reader.equals(owner)
+                || reader.equals(JobSpec.NO_USER)
+                || owner.equals(JobSpec.NO_USER);
     }
 
     /// {@return the job or task whose files can be read}

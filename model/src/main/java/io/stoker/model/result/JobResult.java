@@ -171,7 +171,9 @@ public record JobResult(
 
     public JobResult withRun(RunResult changed) {
         return withRuns(
-                runs.stream().map(run -> run.number() == changed.number() ? changed : run).toList());
+                runs.stream()
+                        .map(run -> run.number() == changed.number() ? changed : run)
+                        .toList());
     }
 
     public JobResult ended(JobState state) {

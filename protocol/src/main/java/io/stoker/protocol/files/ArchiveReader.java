@@ -223,9 +223,11 @@ public final class ArchiveReader {
             for (long left = size; left > 0; left -= buffer.length) {
                 int count = (int) Math.min(left, buffer.length);
                 in.readFully(buffer, 0, count);
-                ByteBuffer bytes = count == size
-                        ? ByteBuffer.wrap(smallFiles.apply(place, Arrays.copyOf(buffer, count)))
-                        : ByteBuffer.wrap(buffer, 0, count);
+                ByteBuffer bytes =
+                        count == size
+                                ? ByteBuffer.wrap(
+                                        smallFiles.apply(place, Arrays.copyOf(buffer, count)))
+                                : ByteBuffer.wrap(buffer, 0, count);
                 SparseFiles.write(file, size - left, bytes, sparse);
             }
             if (sparse) {

@@ -64,10 +64,13 @@ public final class ResultArchive {
         var further = new ArrayList<MergedResult.Item>();
         for (MergedResult.Item item : all) {
             boolean linked = exact && item.entry().getHashed() && item.entry().getInode() != 0;
-            (linked && firstNames.putIfAbsent(item.entry().getInode(), item) != null ? further : files)
+            (linked && firstNames.putIfAbsent(item.entry().getInode(), item) != null
+                            ? further
+                            : files)
                     .add(item);
         }
-        try (InputStream bytes = source.read(folder, files.stream().map(MergedResult.Item::entry).toList())) {
+        try (InputStream bytes =
+                source.read(folder, files.stream().map(MergedResult.Item::entry).toList())) {
             var stream = new FileStream(bytes);
             for (MergedResult.Item file : files) {
                 file(file, stream);

@@ -26,7 +26,8 @@ public final class SparseFiles {
     }
 
     /// @param sparse whether blocks of zeros become holes
-    public static void write(SeekableByteChannel file, long offset, ByteBuffer bytes, boolean sparse)
+    public static void write(
+            SeekableByteChannel file, long offset, ByteBuffer bytes, boolean sparse)
             throws IOException {
         for (int from = 0; from < bytes.limit(); ) {
             int to = sparse ? from : bytes.limit();

@@ -29,7 +29,8 @@ public record Exchange(Frames frames) implements ResultSource, AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 256 << 20;
 
     @Override
-    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+            throws IOException {
         var list = ResultRequest.List.newBuilder().setFolder(folder).setListing(listing);
         return ask(ResultRequest.newBuilder().setList(list), ResultManifest.parser());
     }
@@ -111,7 +112,8 @@ public record Exchange(Frames frames) implements ResultSource, AutoCloseable {
     /// Answers the requests for files, and returns the first one of another kind.
     ///
     /// @param failure what the other side hears of a failure that has no kind
-    public ResultRequest serve(ResultSource source, ResultException.Kind failure) throws IOException {
+    public ResultRequest serve(ResultSource source, ResultException.Kind failure)
+            throws IOException {
         while (true) {
             ResultRequest request = receive(ResultRequest.parser());
             if (!request.hasList() && !request.hasRead()) {
@@ -119,7 +121,9 @@ public record Exchange(Frames frames) implements ResultSource, AutoCloseable {
             }
             try {
                 if (request.hasList()) {
-                    send(source.list(request.getList().getFolder(), request.getList().getListing()));
+                    send(
+                            source.list(
+                                    request.getList().getFolder(), request.getList().getListing()));
                 } else {
                     ResultRequest.Read read = request.getRead();
                     try (InputStream files = source.read(read.getFolder(), read.getFilesList())) {

@@ -35,7 +35,9 @@ public final class FileStream {
 
     /// {@return how many bytes a hashed file has in a stream}
     public static long length(ResultEntry file) {
-        return file.getChunksList().stream().mapToLong(chunk -> chunkLength(file.getSize(), chunk)).sum();
+        return file.getChunksList().stream()
+                .mapToLong(chunk -> chunkLength(file.getSize(), chunk))
+                .sum();
     }
 
     /// {@return the size of the next file; negative if a running job has deleted it}
@@ -52,7 +54,8 @@ public final class FileStream {
             in.readFully(buffer, 0, length);
             if (file.getHashed()) {
                 digest.update(buffer, 0, length);
-                ByteString expected = file.getHashes().substring(i * HASH_BYTES, (i + 1) * HASH_BYTES);
+                ByteString expected =
+                        file.getHashes().substring(i * HASH_BYTES, (i + 1) * HASH_BYTES);
                 if (!expected.equals(ByteString.copyFrom(digest.digest()))) {
                     throw damaged(file);
                 }

@@ -31,10 +31,12 @@ public final class Manifests {
     }
 
     /// {@return the manifest, if it is the one that the journal has for this folder}
-    public static ResultManifest checked(ResultFolder folder, ResultManifest manifest) throws IOException {
+    public static ResultManifest checked(ResultFolder folder, ResultManifest manifest)
+            throws IOException {
         if (!folder.getDigest().isEmpty() && !folder.getDigest().equals(seal(manifest).digest())) {
             throw new ResultException(
-                    ResultException.Kind.DAMAGED, "its list of files is not the one that was sealed");
+                    ResultException.Kind.DAMAGED,
+                    "its list of files is not the one that was sealed");
         }
         return manifest;
     }

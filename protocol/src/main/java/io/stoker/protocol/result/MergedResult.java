@@ -48,7 +48,8 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
 
     /// {@return what readers see of a checkpoint} That is its one file, or what is in its folder.
     /// Parts with different names stay under those.
-    public static MergedResult checkpoint(SequencedMap<ResultLayer, ResultManifest> layers) throws IOException {
+    public static MergedResult checkpoint(SequencedMap<ResultLayer, ResultManifest> layers)
+            throws IOException {
         MergedResult merged = visible(layers);
         List<Item> items = merged.items();
         while (!items.isEmpty() && items.getFirst().is(ResultEntry.Kind.FOLDER)) {
@@ -57,7 +58,15 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
             if (!items.stream().skip(1).allMatch(one -> one.path().startsWith(prefix))) {
                 break;
             }
-            items = items.stream().skip(1).map(one -> new Item(one.path().substring(prefix.length()), one.entry(), one.layer())).toList();
+            items =
+                    items.stream()
+                            .skip(1)
+                            .map(one ->
+                                    new Item(
+                                            one.path().substring(prefix.length()),
+                                            one.entry(),
+                                            one.layer()))
+                            .toList();
             if (!top.entry().equals(FOLDER)) {
                 break;
             }
@@ -68,7 +77,9 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
     /// {@return the items at and below a path; all for the empty one}
     public List<Item> below(String path) {
         return items.stream()
-                .filter(item -> path.isEmpty() || (ResultPaths.text(item.path()) + "/").startsWith(path + "/"))
+                .filter(item ->
+                        path.isEmpty()
+                                || (ResultPaths.text(item.path()) + "/").startsWith(path + "/"))
                 .toList();
     }
 
@@ -119,12 +130,15 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
         for (Map.Entry<ResultLayer, ResultManifest> layer : layers.entrySet()) {
             String prefix = layer.getKey().getPrefix();
             for (ResultEntry entry : layer.getValue().getEntriesList()) {
-                String path = ResultPaths.requireInside(ResultPaths.join(prefix, pathOf.apply(entry)));
+                String path =
+                        ResultPaths.requireInside(ResultPaths.join(prefix, pathOf.apply(entry)));
                 List<Item> known =
                         versions.computeIfAbsent(
-                                prefix + "/" + Manifests.storedPath(entry), _ -> new ArrayList<>(1));
+                                prefix + "/" + Manifests.storedPath(entry),
+                                _ -> new ArrayList<>(1));
                 known.removeIf(one -> one.entry().getAttempt() < entry.getAttempt());
-                if (known.isEmpty() || known.getFirst().entry().getAttempt() == entry.getAttempt()) {
+                if (known.isEmpty()
+                        || known.getFirst().entry().getAttempt() == entry.getAttempt()) {
                     known.add(new Item(path, entry, layer.getKey()));
                 }
             }
@@ -148,9 +162,10 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
             other = tree.putIfAbsent(path, new Item(path, item.entry(), item.layer()));
         } while (other != null && !Manifests.areAlike(other.entry(), item.entry()));
         if (notes.size() < MAX_NOTES) {
-            notes.add(ResultPaths.text(
-                    "the job wrote different files named %s; that of rank %d is %s"
-                            .formatted(item.path(), item.rank(), path)));
+            notes.add(
+                    ResultPaths.text(
+                            "the job wrote different files named %s; that of rank %d is %s"
+                                    .formatted(item.path(), item.rank(), path)));
         }
     }
 
@@ -159,7 +174,8 @@ public record MergedResult(List<Item> items, List<ResultEntry> removed, List<Str
         var files = new LinkedHashMap<ResultLayer, List<Item>>();
         items.stream()
                 .filter(one -> one.is(ResultEntry.Kind.FILE))
-                .forEach(one -> files.computeIfAbsent(one.layer(), _ -> new ArrayList<>()).add(one));
+                .forEach(
+                        one -> files.computeIfAbsent(one.layer(), _ -> new ArrayList<>()).add(one));
         return files;
     }
 }

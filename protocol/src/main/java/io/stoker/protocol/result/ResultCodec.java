@@ -28,17 +28,21 @@ public final class ResultCodec {
                                             .setEpoch(c.epoch())
                                             .setRank(c.rank())
                                             .addAllInherited(
-                                                    c.inherited().stream().map(ResultCodec::encode).toList()));
+                                                    c.inherited().stream()
+                                                            .map(ResultCodec::encode)
+                                                            .toList()));
             case ResultCommand.SealParts c ->
                     record.setSealParts(
                             ResultCommandRecord.Seals.newBuilder()
-                                    .addAllParts(c.parts().stream().map(ResultCodec::encode).toList()));
+                                    .addAllParts(
+                                            c.parts().stream().map(ResultCodec::encode).toList()));
             case ResultCommand.AddPlace c ->
                     record.setJobId(c.jobId()).setAddPlace(change(c.part(), c.place()));
             case ResultCommand.DropPlace c ->
                     record.setJobId(c.jobId())
                             .setDropPlace(change(c.part(), c.place()).setWhy(c.why()));
-            case ResultCommand.AcceptPartial c -> record.setJobId(c.jobId()).setAcceptPartial(c.by());
+            case ResultCommand.AcceptPartial c ->
+                    record.setJobId(c.jobId()).setAcceptPartial(c.by());
             case ResultCommand.AwaitInput c ->
                     record.setJobId(c.jobId())
                             .setAwaitInput(
@@ -63,26 +67,40 @@ public final class ResultCodec {
             case SEAL_PARTS ->
                     new ResultCommand.SealParts(
                             at,
-                            record.getSealParts().getPartsList().stream().map(ResultCodec::decode).toList());
+                            record.getSealParts().getPartsList().stream()
+                                    .map(ResultCodec::decode)
+                                    .toList());
             case ADD_PLACE -> {
                 var added = record.getAddPlace();
-                yield new ResultCommand.AddPlace(at, job, decode(added.getPart()), decode(added.getPlace()));
+                yield new ResultCommand.AddPlace(
+                        at, job, decode(added.getPart()), decode(added.getPlace()));
             }
             case DROP_PLACE -> {
                 var dropped = record.getDropPlace();
                 yield new ResultCommand.DropPlace(
-                        at, job, decode(dropped.getPart()), decode(dropped.getPlace()), dropped.getWhy());
+                        at,
+                        job,
+                        decode(dropped.getPart()),
+                        decode(dropped.getPlace()),
+                        dropped.getWhy());
             }
-            case ACCEPT_PARTIAL -> new ResultCommand.AcceptPartial(at, job, record.getAcceptPartial());
+            case ACCEPT_PARTIAL ->
+                    new ResultCommand.AcceptPartial(at, job, record.getAcceptPartial());
             case AWAIT_INPUT ->
                     new ResultCommand.AwaitInput(
-                            at, job, record.getAwaitInput().getEpoch(), record.getAwaitInput().getWhy());
-            case COMMAND_NOT_SET -> throw new IllegalArgumentException("a result command of an unknown kind");
+                            at,
+                            job,
+                            record.getAwaitInput().getEpoch(),
+                            record.getAwaitInput().getWhy());
+            case COMMAND_NOT_SET ->
+                    throw new IllegalArgumentException("a result command of an unknown kind");
         };
     }
 
     private static ResultCommandRecord.PlaceChange.Builder change(Part.Id part, Place place) {
-        return ResultCommandRecord.PlaceChange.newBuilder().setPart(encode(part)).setPlace(encode(place));
+        return ResultCommandRecord.PlaceChange.newBuilder()
+                .setPart(encode(part))
+                .setPlace(encode(place));
     }
 
     private static ResultCommandRecord.Sealed encode(ResultCommand.Sealed one) {
@@ -94,7 +112,8 @@ public final class ResultCodec {
     }
 
     private static ResultCommand.Sealed decode(ResultCommandRecord.Sealed one) {
-        return new ResultCommand.Sealed(one.getJobId(), decode(one.getPart()), decode(one.getSeal()));
+        return new ResultCommand.Sealed(
+                one.getJobId(), decode(one.getPart()), decode(one.getSeal()));
     }
 
     public static JobResultRecord encode(JobResult result) {
@@ -128,7 +147,9 @@ public final class ResultCodec {
                                         run.getNumber(),
                                         run.getFirstAttempt(),
                                         RunResult.Outcome.valueOf(run.getOutcome().name()),
-                                        run.getPartsList().stream().map(ResultCodec::decode).toList()))
+                                        run.getPartsList().stream()
+                                                .map(ResultCodec::decode)
+                                                .toList()))
                         .toList());
     }
 
@@ -156,7 +177,10 @@ public final class ResultCodec {
     }
 
     private static PartIdRecord encode(Part.Id id) {
-        return PartIdRecord.newBuilder().setAttempt(id.attempt()).setOrigin(encode(id.origin())).build();
+        return PartIdRecord.newBuilder()
+                .setAttempt(id.attempt())
+                .setOrigin(encode(id.origin()))
+                .build();
     }
 
     private static Part.Id decode(PartIdRecord id) {
@@ -172,7 +196,11 @@ public final class ResultCodec {
     }
 
     public static SealRecord encode(Part.Seal seal) {
-        return SealRecord.newBuilder().setDigest(seal.digest()).setFiles(seal.files()).setBytes(seal.bytes()).build();
+        return SealRecord.newBuilder()
+                .setDigest(seal.digest())
+                .setFiles(seal.files())
+                .setBytes(seal.bytes())
+                .build();
     }
 
     public static Part.Seal decode(SealRecord seal) {

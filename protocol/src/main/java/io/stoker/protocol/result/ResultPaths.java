@@ -20,9 +20,15 @@ public final class ResultPaths {
         }
         var names = new StringJoiner("/", path.isAbsolute() ? "/" : "", "");
         for (Path name : path) {
-            names.add(name.toString().indexOf('\uFFFD') < 0
-                    ? name.toString()
-                    : BYTES + Path.of("/").resolve(name).toUri().getRawPath().replace("/", ""));
+            names.add(
+                    name.toString().indexOf('\uFFFD') < 0
+                            ? name.toString()
+                            : BYTES
+                                    + Path.of("/")
+                                            .resolve(name)
+                                            .toUri()
+                                            .getRawPath()
+                                            .replace("/", ""));
         }
         return names.toString();
     }
@@ -34,9 +40,12 @@ public final class ResultPaths {
         }
         Path path = Path.of(text.startsWith("/") ? "/" : "");
         for (String name : text.split("/", -1)) {
-            path = path.resolve(name.startsWith(BYTES)
-                    ? Path.of(URI.create("file:///" + name.substring(1))).getFileName()
-                    : Path.of(name));
+            path =
+                    path.resolve(
+                            name.startsWith(BYTES)
+                                    ? Path.of(URI.create("file:///" + name.substring(1)))
+                                            .getFileName()
+                                    : Path.of(name));
         }
         return path;
     }
@@ -50,12 +59,15 @@ public final class ResultPaths {
     public static String requireInside(String path) throws IOException {
         for (String name : path.split("/", -1)) {
             boolean escaped = name.startsWith(BYTES);
-            String plain = escaped ? name.replace("%2E", ".").replace("%2e", ".").substring(1) : name;
+            String plain =
+                    escaped ? name.replace("%2E", ".").replace("%2e", ".").substring(1) : name;
             if (plain.isEmpty()
                     || plain.equals(".")
                     || plain.equals("..")
                     || plain.contains(BYTES)
-                    || escaped && !plain.matches("(?:[\\w!$&'()*+,;=:@.~-]|%(?!2[Ff]|00)\\p{XDigit}{2})+")) {
+                    || escaped
+                            && !plain.matches(
+                                    "(?:[\\w!$&'()*+,;=:@.~-]|%(?!2[Ff]|00)\\p{XDigit}{2})+")) {
                 throw new ResultException(
                         ResultException.Kind.REFUSED,
                         "expected a path inside a result, found '%.200s'".formatted(text(path)));

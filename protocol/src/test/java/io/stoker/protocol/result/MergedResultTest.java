@@ -20,7 +20,11 @@ class MergedResultTest {
     private final SequencedMap<ResultLayer, ResultManifest> layers = new LinkedHashMap<>();
 
     private static ResultEntry.Builder file(String path, int attempt, long size) {
-        return ResultEntry.newBuilder().setKind(ResultEntry.Kind.FILE).setPath(path).setAttempt(attempt).setSize(size);
+        return ResultEntry.newBuilder()
+                .setKind(ResultEntry.Kind.FILE)
+                .setPath(path)
+                .setAttempt(attempt)
+                .setSize(size);
     }
 
     private void add(int rank, ResultEntry.Builder... entries) {
@@ -50,8 +54,16 @@ class MergedResultTest {
         add(0, file("d/rows.csv", 1, 1), file("same", 1, 7), file("d/rows.rank-2.csv", 1, 3));
 
         assertThat(visible())
-                .containsExactly("d=0", "d/rows.csv=1", "d/rows.rank-2.csv=3", "d/rows.rank-2.rank-2.csv=2", "same=7");
-        assertThat(MergedResult.visible(layers).notes()).singleElement().asString().contains("d/rows.csv", "rank 2");
+                .containsExactly(
+                        "d=0",
+                        "d/rows.csv=1",
+                        "d/rows.rank-2.csv=3",
+                        "d/rows.rank-2.rank-2.csv=2",
+                        "same=7");
+        assertThat(MergedResult.visible(layers).notes())
+                .singleElement()
+                .asString()
+                .contains("d/rows.csv", "rank 2");
     }
 
     @Test
@@ -63,15 +75,20 @@ class MergedResultTest {
 
     @Test
     void nothingLiesBelowALink() throws IOException {
-        add(0, file("d", 1, 0).setKind(ResultEntry.Kind.LINK).setTarget("/etc"), file("d/passwd", 1, 1));
+        add(
+                0,
+                file("d", 1, 0).setKind(ResultEntry.Kind.LINK).setTarget("/etc"),
+                file("d/passwd", 1, 1));
 
         assertThat(visible()).containsExactly("d=0", "d.rank-0=0", "d/passwd=1");
-        assertThat(MergedResult.visible(layers).items().getFirst().is(ResultEntry.Kind.FOLDER)).isTrue();
+        assertThat(MergedResult.visible(layers).items().getFirst().is(ResultEntry.Kind.FOLDER))
+                .isTrue();
     }
 
     @Test
     void aPathThatLeavesTheResultIsRefused() {
-        for (String path : List.of("../a", "/a", "a//b", "", "\0%2e%2E", "\0..%2Fa", "\0a%00", "a\0")) {
+        for (String path :
+                List.of("../a", "/a", "a//b", "", "\0%2e%2E", "\0..%2Fa", "\0a%00", "a\0")) {
             layers.clear();
             add(0, file(path, 1, 1));
 
@@ -85,6 +102,7 @@ class MergedResultTest {
 
         String text = ResultPaths.requireInside(ResultPaths.of(Path.of("d").resolve(name)));
 
-        assertThat(ResultPaths.toPath(text).getFileName().toUri().getRawPath()).endsWith("/caf%E9%20x");
+        assertThat(ResultPaths.toPath(text).getFileName().toUri().getRawPath())
+                .endsWith("/caf%E9%20x");
     }
 }

@@ -463,7 +463,9 @@ final class AgentSession implements StreamObserver<FromAgent> {
             if (listed.hasResults()) {
                 endpoint.listed(protocol.nodeId(), listed.getResults().getJobIdsList());
             }
-            var ended = EndedJobs.newBuilder().addAllJobs(Unneeded.among(listed.getJobIdsList(), shell.views()));
+            var ended =
+                    EndedJobs.newBuilder()
+                            .addAllJobs(Unneeded.among(listed.getJobIdsList(), shell.views()));
             send(
                     ToAgent.newBuilder()
                             .setEndedJobs(ended.setNowMillis(System.currentTimeMillis()))

@@ -86,7 +86,9 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
     void wroteFiles(RunningWorker m) {
         Views views = shell.views();
         Optional<AttemptImage> attempt =
-                views.job(m.getJobId()).flatMap(JobImage::liveAttempt).filter(live -> live.epoch() == m.getEpoch());
+                views.job(m.getJobId())
+                        .flatMap(JobImage::liveAttempt)
+                        .filter(live -> live.epoch() == m.getEpoch());
         Optional<NodeImage> node = views.node(protocol.nodeId());
         if (attempt.isEmpty()
                 || node.isEmpty()
@@ -97,16 +99,20 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
         Place disk = Place.of(node.get().id(), node.get().spec());
         int rank = attempt.get().roster().rankOf(m.getRank());
         boolean known =
-                new ResultViews(views).record(m.getJobId()).stream()
-                        .flatMap(JobResult::parts)
-                        .anyMatch(part ->
-                                part.id().attempt() == attempt.get().number()
-                                        && part.isOriginalAt(disk)
-                                        && (!disk.isNodeDisk() || part.ranks().contains(rank)));
+                new ResultViews(views)
+                        .record(m.getJobId()).stream()
+                                .flatMap(JobResult::parts)
+                                .anyMatch(part ->
+                                        part.id().attempt() == attempt.get().number()
+                                                && part.isOriginalAt(disk)
+                                                && (!disk.isNodeDisk()
+                                                        || part.ranks().contains(rank)));
         if (!known) {
             new ShellController(shell)
                     .propose(
-                            at -> new ResultCommand.ReportFiles(at, m.getJobId(), m.getEpoch(), m.getRank(), List.of()),
+                            at ->
+                                    new ResultCommand.ReportFiles(
+                                            at, m.getJobId(), m.getEpoch(), m.getRank(), List.of()),
                             (_, _) -> {});
         }
     }
@@ -140,12 +146,22 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                 !m.getWroteNothing()
                         && !m.getRefused()
                         && shell.views().has(ClusterFeature.SEALED_RESULTS)
-                        && shell.views().job(m.getJobId()).filter(job -> JobInputs.hasOutputs(job.spec())).isPresent();
+                        && shell.views()
+                                .job(m.getJobId())
+                                .filter(job -> JobInputs.hasOutputs(job.spec()))
+                                .isPresent();
         protocol.report(
                 m.getReport(),
                 at ->
                         new Command.ReportWorkerExited(
-                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit, ago, steppedAt, wrote));
+                                at,
+                                m.getJobId(),
+                                m.getEpoch(),
+                                m.getRank(),
+                                exit,
+                                ago,
+                                steppedAt,
+                                wrote));
     }
 
     private long steppedAt(long jobId, long epoch) {

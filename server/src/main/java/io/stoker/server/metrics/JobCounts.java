@@ -145,7 +145,10 @@ final class JobCounts {
         }
         boolean isHeld = !job.heldBy().isEmpty();
         sums.held += isHeld ? jobs : 0;
-        boolean waits = job.pausedUntil() != 0 || PodJob.waits(job.spec()) || InputRules.of(job.spec()).awaited() != 0;
+        boolean waits =
+                job.pausedUntil() != 0
+                        || PodJob.waits(job.spec())
+                        || InputRules.of(job.spec()).awaited() != 0;
         sums.ready += isHeld || waits ? 0 : jobs;
     }
 

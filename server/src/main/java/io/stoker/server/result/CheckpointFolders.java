@@ -21,8 +21,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Finds a job's checkpoint: in the nodes' stores, where it cannot change, or else where the job has
-/// left it.
+/// Finds a job's checkpoint: in the nodes' stores, where it cannot change, or else where the job
+/// has left it.
 record CheckpointFolders(Views views, long jobId, long epoch, long step) {
 
     /// {@return its folders, each with the node that is asked for it}
@@ -30,14 +30,19 @@ record CheckpointFolders(Views views, long jobId, long epoch, long step) {
         JobImage job = views.anyJob(jobId).orElseThrow(() -> gone("the job is forgotten"));
         // While a store still reads it, it may have an older one of the same step.
         SequencedMap<ResultFolder, Integer> stored =
-                views.copies().resumeLate(jobId, step, 0, true) instanceof CheckpointCopies.Resume.Wait
+                views.copies().resumeLate(jobId, step, 0, true)
+                                instanceof CheckpointCopies.Resume.Wait
                         ? new LinkedHashMap<>()
                         : stored(job, sources);
         return stored.isEmpty() ? reported(job) : stored;
     }
 
     private ResultFolder.Builder folder() {
-        return ResultFolder.newBuilder().setKind(ResultFolder.Kind.CHECKPOINT).setJobId(jobId).setEpoch(epoch).setStep(step);
+        return ResultFolder.newBuilder()
+                .setKind(ResultFolder.Kind.CHECKPOINT)
+                .setJobId(jobId)
+                .setEpoch(epoch)
+                .setStep(step);
     }
 
     private Stream<Allocation> workers(JobImage job) {
@@ -62,7 +67,13 @@ record CheckpointFolders(Views views, long jobId, long epoch, long step) {
         var holders = new LinkedHashMap<ResultFolder, Integer>();
         for (int node : nodes) {
             try {
-                sources.<ResultPlan>ask(node, jobId, one -> one.ask(ResultRequest.newBuilder().setKept(folder()), ResultPlan.parser()))
+                sources.<ResultPlan>ask(
+                                node,
+                                jobId,
+                                one ->
+                                        one.ask(
+                                                ResultRequest.newBuilder().setKept(folder()),
+                                                ResultPlan.parser()))
                         .getLayersList()
                         .forEach(layer -> holders.putIfAbsent(layer.getFolder(), node));
             } catch (IOException silent) {
@@ -73,13 +84,16 @@ record CheckpointFolders(Views views, long jobId, long epoch, long step) {
         holders.keySet().stream()
                 .sorted(Comparator.comparingLong(ResultFolder::getSubmittedAt))
                 .forEach(one -> parts.put(one.getPart(), one));
-        holders.keySet().removeIf(one -> one.getParts() != parts.size() || !one.equals(parts.get(one.getPart())));
+        holders.keySet()
+                .removeIf(one ->
+                        one.getParts() != parts.size() || !one.equals(parts.get(one.getPart())));
         return holders.size() == parts.size() ? holders : new LinkedHashMap<>();
     }
 
     private SequencedMap<ResultFolder, Integer> reported(JobImage job) throws ResultException {
         Checkpoints.Saved saved =
-                job.checkpoints().newest()
+                job.checkpoints()
+                        .newest()
                         .filter(one -> one.epoch() == epoch && one.step() == step)
                         .orElseThrow(() -> gone("a newer checkpoint has replaced it"));
         CheckpointReport last =
@@ -90,17 +104,26 @@ record CheckpointFolders(Views views, long jobId, long epoch, long step) {
                         .orElse(null);
         boolean hasParts = last != null && last.parts() > 1;
         // The state has only the first part's path, and the last one's.
-        if (saved.path().isEmpty() || last != null && hasParts && !last.path().equals(saved.path())) {
+        if (saved.path().isEmpty()
+                || last != null && hasParts && !last.path().equals(saved.path())) {
             throw new ResultException(
                     ResultException.Kind.AWAY,
-                    "no node that is up keeps all of it; `stoker job %d` says where it was saved".formatted(jobId));
+                    "no node that is up keeps all of it; `stoker job %d` says where it was saved"
+                            .formatted(jobId));
         }
         boolean spread = hasParts && job.spec().checkpoint().path().isEmpty();
         var folders = new LinkedHashMap<ResultFolder, Integer>();
         workers(job)
-                .filter(one -> (spread || one.nodeId() == saved.nodeId()) && !folders.containsValue(one.nodeId()))
+                .filter(one ->
+                        (spread || one.nodeId() == saved.nodeId())
+                                && !folders.containsValue(one.nodeId()))
                 .forEachOrdered(one ->
-                        folders.put(folder().setPath(saved.path()).setMember(one.rank()).setRank(one.rank()).build(), one.nodeId()));
+                        folders.put(
+                                folder().setPath(saved.path())
+                                        .setMember(one.rank())
+                                        .setRank(one.rank())
+                                        .build(),
+                                one.nodeId()));
         if (folders.isEmpty()) {
             throw gone("the attempt that saved it is forgotten");
         }

@@ -32,10 +32,18 @@ public final class PartCopies implements AutoCloseable {
         ResultFolder folder = sources.add(result, part).getFolder();
         int node = sources.node(origin);
         try {
-            Part.Seal seal = results.hasOldAgent(node)
-                    ? Manifests.seal(sources.list(folder, ResultRequest.Listing.SEALED))
-                    : ResultCodec.decode(sources.<SealRecord>ask(node, result.jobId(), exchange ->
-                            exchange.ask(ResultRequest.newBuilder().setSeal(folder), SealRecord.parser())));
+            Part.Seal seal =
+                    results.hasOldAgent(node)
+                            ? Manifests.seal(sources.list(folder, ResultRequest.Listing.SEALED))
+                            : ResultCodec.decode(
+                                    sources.<SealRecord>ask(
+                                            node,
+                                            result.jobId(),
+                                            exchange ->
+                                                    exchange.ask(
+                                                            ResultRequest.newBuilder()
+                                                                    .setSeal(folder),
+                                                            SealRecord.parser())));
             return Optional.of(new ResultCommand.Sealed(result.jobId(), part.id(), seal));
         } catch (ResultException failed) {
             if (failed.kind() != ResultException.Kind.GONE) {
@@ -70,10 +78,13 @@ public final class PartCopies implements AutoCloseable {
         if (to.isStore()) {
             sources.store().write(folder, sources);
         } else {
-            sources.ask(sources.node(to), result.jobId(), node -> {
-                node.send(ResultRequest.newBuilder().setStore(folder).build());
-                return node.serve(sources, ResultException.Kind.AWAY);
-            });
+            sources.ask(
+                    sources.node(to),
+                    result.jobId(),
+                    node -> {
+                        node.send(ResultRequest.newBuilder().setStore(folder).build());
+                        return node.serve(sources, ResultException.Kind.AWAY);
+                    });
         }
         sources.commit(at -> new ResultCommand.AddPlace(at, result.jobId(), part.id(), to));
     }
@@ -88,7 +99,12 @@ public final class PartCopies implements AutoCloseable {
                     drop(result, part, place, "it was deleted, as `stoker delete-outputs` asked");
                 } catch (IOException failed) {
                     if (!part.superseded()) {
-                        failures.add(new IOException("%s: %s".formatted(results.name(place), failed.getMessage()), failed));
+                        failures.add(
+                                new IOException(
+                                        "%s: %s"
+                                                .formatted(
+                                                        results.name(place), failed.getMessage()),
+                                        failed));
                     }
                 }
             }
@@ -103,10 +119,13 @@ public final class PartCopies implements AutoCloseable {
             sources.store().delete(part.seal().digest());
         } else if (!results.hasOldAgent(sources.node(place))) {
             ResultFolder folder = ResultViews.folder(result, part, place);
-            sources.ask(sources.node(place), result.jobId(), node -> {
-                node.tell(ResultRequest.newBuilder().setDelete(folder));
-                return folder;
-            });
+            sources.ask(
+                    sources.node(place),
+                    result.jobId(),
+                    node -> {
+                        node.tell(ResultRequest.newBuilder().setDelete(folder));
+                        return folder;
+                    });
         }
     }
 

@@ -30,12 +30,20 @@ public final class ResultShape {
 
     private static ResultStatus of(RunResult run, ResultViews results) {
         List<String> missing = results.missing(run);
-        boolean sealed = run.outcome() != RunResult.Outcome.OPEN && run.needed().allMatch(Part::isSealed);
+        boolean sealed =
+                run.outcome() != RunResult.Outcome.OPEN && run.needed().allMatch(Part::isSealed);
         return new ResultStatus(
-                run.gone().isPresent() ? "deleted" : !missing.isEmpty() ? "partial" : sealed ? "sealed" : "open",
+                run.gone().isPresent()
+                        ? "deleted"
+                        : !missing.isEmpty() ? "partial" : sealed ? "sealed" : "open",
                 run.needed().mapToLong(part -> part.seal().files()).sum(),
                 run.needed().mapToLong(part -> part.seal().bytes()).sum(),
-                run.needed().flatMap(part -> part.places().stream()).map(results::name).distinct().limit(MAX_LISTED).toList(),
+                run.needed()
+                        .flatMap(part -> part.places().stream())
+                        .map(results::name)
+                        .distinct()
+                        .limit(MAX_LISTED)
+                        .toList(),
                 missing.stream().limit(MAX_LISTED).toList());
     }
 }

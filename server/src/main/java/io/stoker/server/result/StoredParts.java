@@ -63,7 +63,9 @@ final class StoredParts implements ResultSource {
                             int first = Math.min(length, OBJECT_BYTES - object.size());
                             object.write(chunk, 0, first);
                             if (object.size() == OBJECT_BYTES) {
-                                store.put(folder.getDigest() + "/" + number.getAndIncrement(), object.toByteArray());
+                                store.put(
+                                        folder.getDigest() + "/" + number.getAndIncrement(),
+                                        object.toByteArray());
                                 object.reset();
                                 object.write(chunk, first, length - first);
                             }
@@ -86,14 +88,16 @@ final class StoredParts implements ResultSource {
                 lastKey = key;
             } catch (NoSuchFileException missing) {
                 throw new ResultException(
-                        ResultException.Kind.REFUSED, "%s has no object %s".formatted(store.description(), key));
+                        ResultException.Kind.REFUSED,
+                        "%s has no object %s".formatted(store.description(), key));
             }
         }
         return lastObject;
     }
 
     @Override
-    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+    public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+            throws IOException {
         try {
             return ResultManifest.parseFrom(get(folder.getDigest() + "/manifest"));
         } catch (InvalidProtocolBufferException damaged) {
@@ -111,12 +115,15 @@ final class StoredParts implements ResultSource {
         }
         var ranges = new ArrayDeque<long[]>();
         for (ResultEntry file : files) {
-            long from = Optional.ofNullable(offsets.get(identity(file))).orElseThrow(() -> FileStream.damaged(file));
+            long from =
+                    Optional.ofNullable(offsets.get(identity(file)))
+                            .orElseThrow(() -> FileStream.damaged(file));
             if (FileStream.length(file) > 0) {
                 ranges.add(new long[] {from, from + FileStream.length(file)});
             }
         }
-        return new PieceInput(() -> ranges.isEmpty() ? Optional.empty() : Optional.of(next(folder, ranges)));
+        return new PieceInput(
+                () -> ranges.isEmpty() ? Optional.empty() : Optional.of(next(folder, ranges)));
     }
 
     private static Object identity(ResultEntry file) {
@@ -128,9 +135,14 @@ final class StoredParts implements ResultSource {
         long[] range = ranges.getFirst();
         byte[] object = get(folder.getDigest() + "/" + range[0] / OBJECT_BYTES);
         int from = (int) (range[0] % OBJECT_BYTES);
-        int length = (int) Math.min(range[1] - range[0], Math.min(FileStream.CHUNK_BYTES, OBJECT_BYTES - from));
+        int length =
+                (int)
+                        Math.min(
+                                range[1] - range[0],
+                                Math.min(FileStream.CHUNK_BYTES, OBJECT_BYTES - from));
         if (object.length < from + length) {
-            throw new ResultException(ResultException.Kind.DAMAGED, "an object in the store is too short");
+            throw new ResultException(
+                    ResultException.Kind.DAMAGED, "an object in the store is too short");
         }
         range[0] += length;
         if (range[0] == range[1]) {

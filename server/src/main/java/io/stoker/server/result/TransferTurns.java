@@ -29,12 +29,14 @@ final class TransferTurns {
     ResultSource limit(ResultSource source) {
         return new ResultSource() {
             @Override
-            public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+            public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+                    throws IOException {
                 return source.list(folder, listing);
             }
 
             @Override
-            public InputStream read(ResultFolder folder, List<ResultEntry> files) throws IOException {
+            public InputStream read(ResultFolder folder, List<ResultEntry> files)
+                    throws IOException {
                 AtomicLong turn = enter();
                 try {
                     return watched(source.read(folder, files), turn);
@@ -64,7 +66,10 @@ final class TransferTurns {
 
     private synchronized AtomicLong enter() throws InterruptedIOException {
         try {
-            while (moving.stream().filter(at -> System.nanoTime() - at.get() < STALLED_NANOS).count() >= MAX_MOVING) {
+            while (moving.stream()
+                            .filter(at -> System.nanoTime() - at.get() < STALLED_NANOS)
+                            .count()
+                    >= MAX_MOVING) {
                 wait(POLL_MILLIS);
             }
         } catch (InterruptedException closing) {

@@ -1,5 +1,5 @@
-/// The leader's part in results. [ResultKeeper] has them sealed and moved, [ResultRelay] passes them
-/// to starting workers, and [ResultReading] to users. All three read through [PartSources].
+/// The leader's part in results. [ResultKeeper] has them sealed and moved, [ResultRelay] passes
+/// them to starting workers, and [ResultReading] to users. All three read through [PartSources].
 @NullMarked
 package io.stoker.server.result;
 

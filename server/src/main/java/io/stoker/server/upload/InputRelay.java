@@ -165,7 +165,14 @@ final class InputRelay {
     /// No attempt has epoch 0, so the node adds nothing from a worker's working directory.
     private Duplex open(InputParts.Part part) throws IOException {
         JobImage job = part.job();
-        String argument = String.join("\0", job.spec().user(), JobResult.folder(InputParts.folder(job), new ResultViews(controller.views()).of(job).current().number()), "");
+        String argument =
+                String.join(
+                        "\0",
+                        job.spec().user(),
+                        JobResult.folder(
+                                InputParts.folder(job),
+                                new ResultViews(controller.views()).of(job).current().number()),
+                        "");
         try {
             return controller
                     .tunnel(new TunnelRequest(part.nodeId(), job.id(), 0, 0, "files", argument))

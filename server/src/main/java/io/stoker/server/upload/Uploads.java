@@ -166,7 +166,8 @@ public final class Uploads implements AutoCloseable {
                 JobSpec job = job(words.getFirst(), node);
                 Optional<UploadStore.Key> key = NeededUploads.key(job);
                 if (words.size() == 2 && words.get(1).equals(Exchange.KIND)) {
-                    results.serve(new Exchange(frames), Long.parseLong(words.getFirst()), isOn(node));
+                    results.serve(
+                            new Exchange(frames), Long.parseLong(words.getFirst()), isOn(node));
                 } else if (words.size() > 2) {
                     inputs.serve(frames, job, words.get(1), node.orElse(words.get(2)));
                 } else if (key.isPresent() && store.touch(key.get())) {
@@ -197,7 +198,11 @@ public final class Uploads implements AutoCloseable {
     private Predicate<WorkerImage> isOn(Optional<String> node) {
         return worker ->
                 node.isEmpty()
-                        || controller.views().node(worker.allocation().nodeId()).map(one -> one.spec().name()).equals(node);
+                        || controller
+                                .views()
+                                .node(worker.allocation().nodeId())
+                                .map(one -> one.spec().name())
+                                .equals(node);
     }
 
     private JobSpec job(String number, Optional<String> node) throws IOException {

@@ -39,7 +39,9 @@ public final class AcceptPartialVerb extends NamedVerb {
                         JobNames.Match.ONLY,
                         (id, _) -> {
                             client.jobs().acceptPartial(id);
-                            session.say("The result of job %s is now what can be read of it.".formatted(id));
+                            session.say(
+                                    "The result of job %s is now what can be read of it."
+                                            .formatted(id));
                         });
     }
 }

@@ -119,7 +119,11 @@ public final class JobVerb extends NamedVerb {
         }
         String places = String.join(", ", result.places());
         return result.state().equals("sealed")
-                ? "sealed: %s (%s) on %s".formatted(Plural.of(result.files(), "file"), CpVerb.size(result.bytes()), places)
+                ? "sealed: %s (%s) on %s"
+                        .formatted(
+                                Plural.of(result.files(), "file"),
+                                CpVerb.size(result.bytes()),
+                                places)
                 : "open, on " + places;
     }
 

@@ -65,7 +65,8 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
         }
         var saved = new RequeuedCheckpoints(views, job, wanted);
         boolean hasFiles =
-                Stream.concat(Stream.of(job), views.tasksOf(job)).anyMatch(one -> ResultShape.of(one, views).isPresent());
+                Stream.concat(Stream.of(job), views.tasksOf(job))
+                        .anyMatch(one -> ResultShape.of(one, views).isPresent());
         if (wanted.choice() == ResumeChoice.RESUME && saved.holders().isEmpty() && !hasFiles) {
             throw refused(
                     job,

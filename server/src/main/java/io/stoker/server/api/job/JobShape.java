@@ -146,7 +146,7 @@ public final class JobShape {
                 Json.time(job.releasedAt()),
                 full ? TrainingProtection.of(job, views.progress(job.id()), now) : null,
                 MeasuredTotals.of(job, views),
- full ? ResultShape.of(job, views).orElse(null) : null);
+                full ? ResultShape.of(job, views).orElse(null) : null);
     }
 
     /// A list has no attempts, so a job that waits for a retry says how the last one ended.

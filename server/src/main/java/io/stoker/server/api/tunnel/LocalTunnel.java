@@ -18,7 +18,8 @@ final class LocalTunnel {
 
     private LocalTunnel() {}
 
-    /// As an agent does, the far end says `FAILED` for a failure, and waits until the client closes.
+    /// As an agent does, the far end says `FAILED` for a failure, and waits until the client
+    /// closes.
     static Duplex open(FarEnd end) {
         Pipe up;
         Pipe down;
