@@ -43,4 +43,16 @@ await "the controller" grep -q 'Stoker is up' "$cluster/controller.out"
 environment=("${environment[@]:0:${#environment[@]}-${#aws[@]}}")
 expect STOKER_JOB_ID= cli run -- env
 [[ $output != *AWS_* ]] || fail "a job has the controller's variables: $(grep -o '^AWS_\w*' <<<"$output")"
+
+# A node stays while the store is away, and its result outlives it.
+# shellcheck disable=SC2016 # The job expands it.
+job=$(cli submit --parsable --wait -- sh -c 'seq 300000 >"$STOKER_OUTPUT_DIR/rows"')
+node=$(cli nodes -o name)
+"$STOKER_TEST_SEAWEED" stop
+cli decommission --no-wait "$node"
+await "the refused move" grep -q 'stays, because it has the only copy' "$cluster/controller.out"
+"$STOKER_TEST_SEAWEED" start
+await "the moved result" prints 'on resultStore' cli job "$job"
+cli cp "$job:rows" "$work/rows"
+seq 300000 | cmp - "$work/rows"
 stop controller

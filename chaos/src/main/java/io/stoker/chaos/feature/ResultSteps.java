@@ -16,6 +16,9 @@ record ResultSteps(Client client, Draws draws) {
     private static final int PERIOD_SECONDS = 20;
     private static final Part.Seal SEAL = new Part.Seal("5ea1", 1, 1);
 
+    /// Beside the jobs named "writer". With more, the commands would count as a loop's repeats.
+    private static final int MAX_RESULTS = 4;
+
     /// In the end the store has every part, so that no job and no node waits for ever.
     void run(int seconds) {
         boolean last = seconds <= 0;
@@ -27,7 +30,10 @@ record ResultSteps(Client client, Draws draws) {
         }
         for (JobResult result : List.copyOf(client.state().results().values())) {
             if (last || result.current().outcome() != RunResult.Outcome.OPEN) {
-                result.parts().forEach(part -> keep(result.jobId(), part, last));
+                result.parts().distinct().forEach(part -> keep(result.jobId(), part, last));
+                if (last || draws.happens(0.02)) {
+                    client.send(at -> new ResultCommand.AcceptPartial(at, result.jobId(), Client.BY));
+                }
             }
         }
     }
@@ -36,22 +42,30 @@ record ResultSteps(Client client, Draws draws) {
         RunningWorker key = worker.key();
         if (!worker.job().spec().inputs().isEmpty() && draws.happens(0.1)) {
             client.send(at -> new ResultCommand.AwaitInput(at, key.jobId(), key.epoch(), Client.BY));
-        } else if (draws.happens(0.5)) {
+        } else if (writes(worker) && draws.happens(0.5)) {
             client.send(at -> new ResultCommand.ReportFiles(at, key.jobId(), key.epoch(), key.rank(), List.of()));
         }
     }
 
+    private boolean writes(Worker worker) {
+        if (client.state().results().get(worker.job().id()) instanceof JobResult result) {
+            var disk = new Place(worker.allocation().nodeId(), "");
+            return worker.rank() < 3
+                    && result.current().parts().stream().noneMatch(part -> part.isOriginalAt(disk));
+        }
+        return worker.job().spec().name().startsWith("writer")
+                || client.state().results().size() < MAX_RESULTS;
+    }
+
     private void keep(long jobId, Part part, boolean last) {
         if (!part.isSealed()) {
-            client.send(at -> new ResultCommand.SealParts(at, List.of(new ResultCommand.Sealed(jobId, part.id(), SEAL))));
+            var sealed = new ResultCommand.Sealed(jobId, part.id(), SEAL);
+            client.send(at -> new ResultCommand.SealParts(at, List.of(sealed)));
         }
         if (last || draws.happens(0.02)) {
             client.send(at -> new ResultCommand.AddPlace(at, jobId, part.id(), Place.STORE));
         } else if (draws.happens(0.05)) {
             client.send(at -> new ResultCommand.DropPlace(at, jobId, part.id(), part.id().origin(), Client.BY));
-        }
-        if (last || draws.happens(0.02)) {
-            client.send(at -> new ResultCommand.AcceptPartial(at, jobId, Client.BY));
         }
     }
 }

@@ -66,14 +66,7 @@ final class JobEvolver {
             case Event.JobReopened _ -> reopened(state, at, job);
             case Event.JobAmended e -> amended(state, at, job, e);
             case Event.GraceSkipped _ -> graceSkipped(state, job);
-            case Event.NodeSelectorChanged e ->
-                    nodesChanged(
-                            state,
-                            job,
-                            NodeSelector.with(
-                                    marked(state, job, OperatorSetting.NODES, e.by()),
-                                    e.role(),
-                                    e.selector()));
+            case Event.NodeSelectorChanged e -> selectorChanged(state, job, e);
             case Event.RefusedNodesChanged e -> refuse(state, job, e.nodeIds(), e.retryAt(), false);
             case FailingNodesChanged e -> refuse(state, job, e.nodeIds(), e.retryAt(), true);
             case Event.TimeLimitChanged e -> timeLimitChanged(state, job, e.limitMillis());
@@ -104,6 +97,11 @@ final class JobEvolver {
             case Event.JobSubmitted _, Event.TaskDiverged _ ->
                     throw new IllegalStateException("job %d exists already".formatted(job.id));
         }
+    }
+
+    private static void selectorChanged(ClusterState state, Job job, Event.NodeSelectorChanged e) {
+        JobSpec spec = marked(state, job, OperatorSetting.NODES, e.by());
+        nodesChanged(state, job, NodeSelector.with(spec, e.role(), e.selector()));
     }
 
     private static void hold(ClusterState state, Job job, String by) {

@@ -67,9 +67,7 @@ final class JobEvents {
             case Event.NodeSelectorChanged e -> selectorChanged(job, e);
             case FailingNodesChanged e -> failing(job, e, views);
             case Event.RefusedNodesChanged e -> refused(job, e, views);
-            case Event.JobRightSized e ->
-                    EventText.of(
-                            "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
+            case Event.JobRightSized e -> rightSized(job, e);
             case Event.RecoveryChosen e -> recovery(job, e);
             case PodEvent e -> PodEvents.describe(job, e, views);
             case Event.GraceSkipped e ->
@@ -100,11 +98,7 @@ final class JobEvents {
             case CheckpointsDiscarded e -> discarded(job, e);
             case Event.CheckpointMissed e -> missed(job, e.asked());
             case UseEvent e -> use(job, e);
-            case InputAwaited e when e.input() == 0 -> EventText.of("%s can read its inputs again", job);
-            case InputAwaited e ->
-                    EventText.of("%s waits for a missing part of job %d's result", job, e.input())
-                            .with("input", e.input())
-                            .warning(true);
+            case InputAwaited e -> awaited(job, e.input());
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->
@@ -114,6 +108,18 @@ final class JobEvents {
             case Event.JobForgotten e ->
                     of("job %d was dropped from the list of recently finished jobs", e.jobId());
         };
+    }
+
+    private static EventText rightSized(String job, Event.JobRightSized e) {
+        return of("%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
+    }
+
+    private static EventText awaited(String job, long input) {
+        return input == 0
+                ? of("%s can read its inputs again", job)
+                : of("%s waits for a missing part of job %d's result", job, input)
+                        .with("input", input)
+                        .warning(true);
     }
 
     private static EventText reopened(String job, String by) {
