@@ -180,12 +180,19 @@ class Job:
         return page
 
     def download(
-        self, path: str = "", to: str | os.PathLike[str] = ".", *, rank: int | None = None, attempt: int | None = None
+        self,
+        path: str = "",
+        to: str | os.PathLike[str] = ".",
+        *,
+        rank: int | None = None,
+        attempt: int | None = None,
+        partial: bool = False,
     ) -> Path:
         """Copies a file or folder of the job's outputs, by default all, and returns the local path.
 
         As with `cp`, an existing folder `to` gets it under its own name. A file is replaced only once it is whole.
         An array copies each task that has run into `to`/INDEX. If some lack `path`, the others are copied first.
+        A partial result is an error, unless `partial` asks for what can be read of it.
         """
         to = os.path.expanduser(to)
         if self.status()["tasks"]:
@@ -193,7 +200,8 @@ class Job:
             for row in self.tasks():
                 try:
                     if row["attempt"]:
-                        self._task(row).download(path, f"{Path(to, str(row['index']))}/", rank=rank, attempt=attempt)
+                        folder = f"{Path(to, str(row['index']))}/"
+                        self._task(row).download(path, folder, rank=rank, attempt=attempt, partial=partial)
                 except Unavailable:
                     raise  # Each further task could wait as long.
                 except StokerError as failed:
@@ -206,6 +214,7 @@ class Job:
         if target.is_dir() or os.fspath(to).endswith(("/", os.sep)):
             target = target.resolve() / local_name(posixpath.basename(path))
         target.parent.mkdir(parents=True, exist_ok=True)
-        source = with_query(self._path + "/files", {"path": path, "rank": rank, "attempt": attempt})
+        query = {"path": path, "rank": rank, "attempt": attempt, "partial": "true" if partial else None}
+        source = with_query(self._path + "/files", query)
         self._transport.tunnel(source, lambda tunnel: Receiver(tunnel).unpack(target))
         return target

@@ -4,7 +4,7 @@ import { get } from '../core/api.js';
 import { onJobs } from '../core/actions.js';
 import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
-import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
+import { bytes, dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
 import { clockMark, dateMark, jobMark, problemMark, realmMark, warningMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
 import { fold } from '../parts/fold.js';
@@ -31,6 +31,10 @@ const LOCAL_PORT = 8888;
 const LEAD_NODES = 4;
 
 const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
+/** @param {{state: string, files: number, bytes: number, places: string[], missing: string[]}} result */
+const resultFacts = (result) => html`${fact('Result', `${result.state}${result.files ? `, ${plural(result.files, 'file')}, ${bytes(result.bytes)}` : ''}`)}
+  ${result.places.length ? fact('Stored on', result.places.join(', ')) : ''}
+  ${result.missing.length ? html`<div class="whole"><dt>Missing</dt>${result.missing.map((why) => html`<dd>${why}</dd>`)}</div>` : ''}`;
 const panel = (title, body) => html`<section class="panel"><header><h2>${title}</h2></header><div class="body">${body}</div></section>`;
 const nodeLinks = (nodes, most) => html`<span class="mono">${nodes.slice(0, most).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `)}${
   nodes.length > most ? `and ${nodes.length - most} more` : ''}</span>`;
@@ -176,6 +180,7 @@ class JobScreen extends Part {
       ${status.exitCode === null ? '' : fact('Exit code', status.exitCode)}
       ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}
       ${gpuFacts(job).map(([name, value]) => fact(name, value))}
+      ${status.result ? resultFacts(status.result) : ''}
       ${status.nodes.length > LEAD_NODES ? fact('Nodes', nodeLinks(status.nodes, 32)) : ''}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
