@@ -49,7 +49,8 @@ final class PoolStage {
                 "up",
                 "down",
                 shapeKnown ? Optional.of(new PoolSpec.Shape(8, "", 0, 0)) : Optional.empty(),
-                TIMES);
+                TIMES,
+                false);
     }
 
     static JobSpec gang(int workers, int gpus) {

@@ -261,7 +261,8 @@ class PoolTest {
                         "up",
                         "down",
                         Optional.empty(),
-                        PoolStage.TIMES);
+                        PoolStage.TIMES,
+                        false);
         assertThat(stage.put(thief, true)).asString().contains("gpu-6 belongs to pool gpu");
     }
 

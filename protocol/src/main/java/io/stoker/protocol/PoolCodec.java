@@ -101,6 +101,7 @@ final class PoolCodec {
                         .addAllNames(spec.names())
                         .setResume(spec.resume())
                         .setSuspend(spec.suspend())
+                        .setDisksSurvive(spec.disksSurvive())
                         .setIdleMillis(spec.times().idleMillis())
                         .setCooldownMillis(spec.times().cooldownMillis())
                         .setBootTimeoutMillis(spec.times().bootTimeoutMillis())
@@ -138,7 +139,8 @@ final class PoolCodec {
                         record.getIdleMillis(),
                         record.getCooldownMillis(),
                         record.getBootTimeoutMillis(),
-                        record.getCommandTimeoutMillis()));
+                        record.getCommandTimeoutMillis()),
+                record.getDisksSurvive());
     }
 
     private static PoolStatusRecord.Builder encode(PoolStatus status) {

@@ -23,6 +23,7 @@ import io.stoker.model.node.NodeSpec;
 import io.stoker.model.node.NodeState;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.pool.PoolSpec;
+import io.stoker.model.pool.PoolSpecBuilder;
 import io.stoker.model.pool.PoolStatus;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.recovery.Recovery;
@@ -44,7 +45,9 @@ final class PoolExamples {
                     "up.sh",
                     "down.sh",
                     Optional.of(new PoolSpec.Shape(8, "H100", 64_000, 512)),
-                    new PoolSpec.Times(1_000, 2_000, 3_000, 4_000));
+                    new PoolSpec.Times(1_000, 2_000, 3_000, 4_000),
+                    false);
+    private static final PoolSpec SURVIVING = PoolSpecBuilder.builder(SPEC).disksSurvive(true).build();
     private static final PoolStatus STATUS =
             new PoolStatus(
                     List.of(
@@ -91,6 +94,7 @@ final class PoolExamples {
     static Map<String, Command> commands(long at) {
         Map<String, Command> all = new LinkedHashMap<>();
         all.put("PutPool", new PoolCommand.PutPool(at, SPEC, true, "ada"));
+        all.put("PutPool.disksSurvive", new PoolCommand.PutPool(at, SURVIVING, false, "ada"));
         all.put("NumberPoolNodes", new PoolCommand.NumberPoolNodes(at, "gpu", List.of("a")));
         all.put("DeletePool", new PoolCommand.DeletePool(at, "gpu", "ada"));
         all.put("UpdatePool", new PoolCommand.UpdatePool(at, "gpu", 6, STATUS, "resumes a"));

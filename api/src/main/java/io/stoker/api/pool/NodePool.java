@@ -22,7 +22,8 @@ public record NodePool(
             double idleSeconds,
             double cooldownSeconds,
             double bootTimeoutSeconds,
-            double commandTimeoutSeconds) {}
+            double commandTimeoutSeconds,
+            @Doc("whether suspended nodes keep their results") boolean disksSurvive) {}
 
     public record Status(
             int up,

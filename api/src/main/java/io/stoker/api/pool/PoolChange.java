@@ -22,12 +22,13 @@ public record PoolChange(
         @Quantity @Nullable String idle,
         @Quantity @Nullable String cooldown,
         @Quantity @Nullable String bootTimeout,
-        @Quantity @Nullable String commandTimeout) {
+        @Quantity @Nullable String commandTimeout,
+        @Doc("whether suspended nodes keep their results") @Nullable Boolean disksSurvive) {
 
     /// {@return a new pool with default settings}
     public static PoolChange of(String name, int min, int max, String resume, String suspend) {
         return new PoolChange(
                 name, min, max, resume, suspend, null, null, null, null, null, null, null, null,
-                null);
+                null, null);
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.chaos.script;
 
 import io.stoker.chaos.Trial;
 import io.stoker.model.generator.Draws;
+import io.stoker.model.level.ClusterFeature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,9 @@ final class Choices {
     final int gpus;
     final int firstLevel;
 
+    /// In half of the seeds that have results.
+    final boolean disksSurvive;
+
     /// Short jobs with time limits keep coming, so that a large job can starve.
     final boolean busy;
 
@@ -28,6 +32,7 @@ final class Choices {
         double share = busy ? 0.15 : oneOf(0.25, 0.45, 0.65);
         Stream.of(Feature.values()).filter(_ -> chance(share)).forEach(features::add);
         firstLevel = Trial.firstLevelOf(seed);
+        disksSurvive = seed % 16 == 5 && ClusterFeature.SEALED_RESULTS.isOn(firstLevel);
         // Capabilities matter in the real realm only, and an experiment's pools and services are
         // simulated.
         if (has(Feature.POOLS) || has(Feature.SERVICES)) {

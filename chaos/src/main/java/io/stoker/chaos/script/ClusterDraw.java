@@ -64,7 +64,7 @@ final class ClusterDraw {
                 "powerBudgets: [{level: cluster, watts: " + (draw.nodes * draw.gpus * 550) + "}]");
         add(
                 draw.has(Feature.POOLS),
-                "pools: {cloud: {min: %s, max: %s, gpus: %s, type: %s, boot: 90s, bootFailures: %s%s}}"
+                "pools: {cloud: {min: %s, max: %s, gpus: %s, type: %s, boot: 90s, bootFailures: %s%s%s}}"
                         .formatted(
                                 draw.oneOf(0, 0, 1),
                                 draw.oneOf(2, 3),
@@ -73,6 +73,9 @@ final class ClusterDraw {
                                 draw.oneOf("0", "0", "0.25"),
                                 draw.uses(Feature.NAMED_RESOURCES, 0.5)
                                         ? ", resources: {efa: 2}"
+                                        : "",
+                                draw.disksSurvive
+                                        ? ", disksSurvive: true"
                                         : ""));
         add(
                 draw.has(Feature.SERVICES),

@@ -38,11 +38,12 @@ record SettingDraw(Choices draw) {
                 at, "set %s 300 %s=%s%s".formatted(resource, row.key(), value(row), window));
     }
 
-    /// A free text has no range, and the simulated nodes of a pool are fixed.
+    /// A free text has no range, and the simulated nodes of a pool and their disks are fixed.
     private static boolean isDrawn(SettingRow row) {
         return (row.unit() != SettingUnit.TEXT || row.key().equals("noInherit"))
                 && row.unit() != SettingUnit.HOSTS
                 && !row.key().equals("max")
+                && !row.key().equals(PoolSettings.DISKS_SURVIVE)
                 && !PoolSettings.SHAPE.contains(row.key());
     }
 

@@ -3,6 +3,7 @@ package io.stoker.control.decide;
 import io.stoker.control.node.StartRefusals;
 import io.stoker.control.pool.decide.NodeIdentity;
 import io.stoker.control.pool.decide.PoolDecisions;
+import io.stoker.control.pool.decide.SuspendedResults;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.ClusterState;
@@ -20,6 +21,7 @@ import io.stoker.model.reason.LegacyCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /// Decisions about drains and decommissions: who may take a node out of service, and return it.
 final class DrainDecisions {
@@ -173,6 +175,10 @@ final class DrainDecisions {
         Node node = state.knownNode(c.node());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode(c.node()));
+        }
+        Optional<String> loss = SuspendedResults.loss(state, node);
+        if (loss.isPresent()) {
+            return NodeDecisions.busy(node, loss.get());
         }
         var events = new ArrayList<Event>();
         if (state.decommissions().size() >= Decommission.MAX_RECORDS) {

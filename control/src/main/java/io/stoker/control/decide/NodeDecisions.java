@@ -4,6 +4,7 @@ import io.stoker.control.node.HardwareChanges;
 import io.stoker.control.node.Registration;
 import io.stoker.control.pool.decide.NodeIdentity;
 import io.stoker.control.pool.decide.PoolDecisions;
+import io.stoker.control.pool.decide.SuspendedResults;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
@@ -304,7 +305,9 @@ final class NodeDecisions {
                             .formatted(result.get()));
         }
         if (!PoolDecisions.isPool(state, c.by())) {
-            return Decision.done(NodeIdentity.remove(state, node.id(), c.by()), node.id());
+            return SuspendedResults.loss(state, node)
+                    .map(why -> busy(node, why))
+                    .orElseGet(() -> Decision.done(NodeIdentity.remove(state, node.id(), c.by()), node.id()));
         }
         return state.suspended().containsKey(node.id())
                 ? Decision.nothing("node %s is suspended already".formatted(node.spec().name()))
@@ -408,7 +411,7 @@ final class NodeDecisions {
         return Decision.done(events, c.faultId());
     }
 
-    private static Decision busy(Node node, String wanted) {
+    static Decision busy(Node node, String wanted) {
         return Decision.refused(new Rejection.NodeBusy(node.spec().name(), wanted));
     }
 }

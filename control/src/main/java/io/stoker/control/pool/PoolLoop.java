@@ -123,6 +123,8 @@ public final class PoolLoop implements Loop {
                 state.pools().values().stream()
                         .map(pool -> new PoolStep(state, pool, now))
                         .toList();
+        var inputs = new InputHolders(state, steps);
+        inputs.resumeAwaited();
         List<List<String>> idle = steps.stream().map(step -> idle(state, step)).toList();
         List<PendingJob> waiting = PoolDemand.waitingForNodes(state);
         boolean asks =
@@ -143,7 +145,7 @@ public final class PoolLoop implements Loop {
                     needs.getOrDefault(step.pool().name(), PoolDemand.Need.none()),
                     idle.get(i),
                     waiting.stream().filter(job -> job.spec().realm() == realm).toList(),
-                    name -> mayStop(state, step, round, name));
+                    name -> !inputs.keeps(step, name) && mayStop(state, step, round, name));
 
             List<Command> commands = step.commands();
             commands.forEach(actions::propose);

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -269,24 +270,36 @@ final class PoolStep {
                             need);
         }
         if (!reason.isEmpty()) {
-            int after = status().target();
-            decisions.add(
-                    new PoolStatus.Decision(
-                            now,
-                            before,
-                            after,
-                            heldGpuMilli()
-                                    + (shapeUnknown()
-                                            ? waiting.stream()
-                                                    .mapToLong(job -> job.spec().totalGpuMilli())
-                                                    .sum()
-                                            : need.gpuMilli()),
-                            reason));
-            if (decisions.size() > DECISIONS_KEPT) {
-                decisions.removeFirst();
-            }
-            summary.add("scales from %d to %d nodes: %s".formatted(before, after, reason));
+            decided(
+                    before,
+                    shapeUnknown()
+                            ? waiting.stream().mapToLong(job -> job.spec().totalGpuMilli()).sum()
+                            : need.gpuMilli(),
+                    reason);
         }
+    }
+
+    /// Resumes those of these nodes that belong to the pool.
+    ///
+    /// @param readers for each node, a job that waits for a result on it
+    void resumeForInputs(SortedMap<String, Long> readers) {
+        List<String> names = resumable().stream().filter(readers::containsKey).toList();
+        if (!names.isEmpty()) {
+            int before = status().target();
+            names.forEach(this::startResume);
+            decided(before, 0, "job %d waits for an input".formatted(readers.get(names.getFirst())));
+        }
+    }
+
+    private void decided(int before, long wantedGpuMilli, String reason) {
+        int after = status().target();
+        decisions.add(
+                new PoolStatus.Decision(
+                        now, before, after, heldGpuMilli() + wantedGpuMilli, reason));
+        if (decisions.size() > DECISIONS_KEPT) {
+            decisions.removeFirst();
+        }
+        summary.add("scales from %d to %d nodes: %s".formatted(before, after, reason));
     }
 
     /// Returns a draining node to service if it is needed, and suspends it once it is empty and the
@@ -298,7 +311,7 @@ final class PoolStep {
             move(name, Phase.UP, "leaves to its operator");
         } else if (node.drained()
                 && node.holders().isEmpty()
-                && state.results().onlyOn(state, node).isEmpty()
+                && (keepsDisk(name) || state.results().onlyOn(state, node).isEmpty())
                 && reached(suspend.retryAt())) {
             if (mayStop.test(name)) {
                 startSuspend(name, SUSPEND_REPEATS, "suspends");
@@ -306,6 +319,10 @@ final class PoolStep {
                 move(name, Phase.UP, "needs again");
             }
         }
+    }
+
+    private boolean keepsDisk(String name) {
+        return pool.spec().disksSurvive() && !state.decommissions().containsKey(name);
     }
 
     private String grow(PoolDemand.Need need, List<PendingJob> waiting) {
@@ -333,10 +350,7 @@ final class PoolStep {
                 names.add(name);
             }
         }
-        for (String name : names) {
-            members.put(name, new Member(name, Phase.RESUMING, now, Call.PENDING, 0));
-            note("resumes", name);
-        }
+        names.forEach(this::startResume);
         return names.isEmpty() ? "" : reason;
     }
 
@@ -475,7 +489,7 @@ final class PoolStep {
     }
 
     /// Somebody may be working on such a node, or rebooting it.
-    private boolean keptByOperator(Node node) {
+    boolean keptByOperator(Node node) {
         String name = node.spec().name();
         return drainedByOperator(node)
                 || maintenance(name)
@@ -503,6 +517,11 @@ final class PoolStep {
     private void move(String node, Phase phase, String what) {
         members.put(node, new Member(node, phase, now, Call.NONE, 0));
         note(what, node);
+    }
+
+    private void startResume(String node) {
+        members.put(node, new Member(node, Phase.RESUMING, now, Call.PENDING, 0));
+        note("resumes", node);
     }
 
     private void startSuspend(String node, int repeats, String what) {

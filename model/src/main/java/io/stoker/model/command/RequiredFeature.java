@@ -6,6 +6,7 @@ import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.policy.PolicySettings;
+import io.stoker.model.pool.PoolSettings;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.result.InputRules;
 import java.util.List;
@@ -29,6 +30,9 @@ public final class RequiredFeature {
         // No default and no family: a new command must not compile until it has a feature.
         return switch (command) {
             case Command.PutQueue c -> QueueSettings.feature(c.queue());
+            case PoolCommand.PutPool c -> PoolSettings.TABLE.feature(c.spec());
+            case ChangeSettings c when c.kind() == ChangeSettings.Kind.POOL ->
+                    PoolSettings.feature(c.values());
             case ChangeSettings c -> QueueSettings.feature(c.values());
             case Command.SetPolicy c -> PolicySettings.TABLE.feature(c.policy());
             case Command.CreateToken c ->
@@ -129,7 +133,6 @@ public final class RequiredFeature {
                     PodCommand.SetProtected _,
                     PoolCommand.DeletePool _,
                     PoolCommand.NumberPoolNodes _,
-                    PoolCommand.PutPool _,
                     PoolCommand.ReportPoolCall _,
                     PoolCommand.UpdatePool _,
                     PriceCommand.SetRate _,

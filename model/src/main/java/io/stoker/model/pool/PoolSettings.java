@@ -9,6 +9,7 @@ import static io.stoker.model.setting.SettingUnit.TEXT;
 
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.setting.SettingTable;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.Optional;
 public final class PoolSettings {
     /// The keys that describe a node.
     public static final List<String> SHAPE = List.of("gpus", "gpuType", "cpus", "memory");
+
+    public static final String DISKS_SURVIVE = "disksSurvive";
 
     public static final SettingTable<PoolSpec> TABLE = table();
 
@@ -49,13 +52,21 @@ public final class PoolSettings {
                 "true",
                 "true",
                 Optional.empty(),
-                PoolSpec.Times.DEFAULT);
+                PoolSpec.Times.DEFAULT,
+                false);
     }
 
     /// {@return the pool with these values} It has a shape from its first number of GPUs on.
     public static PoolSpec merge(PoolSpec known, Map<String, String> values) {
         PoolSpec shaped = PoolSpecBuilder.builder(known).shape(Optional.of(shape(known))).build();
         return TABLE.with(values.containsKey("gpus") ? shaped : known, values);
+    }
+
+    /// {@return what a change needs} An older release refuses a key that it does not know.
+    public static ClusterFeature feature(Map<String, String> values) {
+        return values.containsKey(DISKS_SURVIVE)
+                ? ClusterFeature.SEALED_RESULTS
+                : ClusterFeature.BASE;
     }
 
     private static PoolSpec.Shape shape(PoolSpec pool) {
@@ -107,6 +118,10 @@ public final class PoolSettings {
                 .textInApi(true)
                 .flag("--memory SIZE")
                 .help("Memory of a node.");
+        rows.bool(DISKS_SURVIVE, PoolSpec::disksSurvive, (d, v) -> d.pool().disksSurvive(v))
+                .feature(ClusterFeature.SEALED_RESULTS)
+                .flag("--disks-survive true|false")
+                .help("Whether suspended nodes keep their results, and resume when one is needed.");
     }
 
     private static void times(SettingTable.Rows<PoolSpec, Draft> rows) {

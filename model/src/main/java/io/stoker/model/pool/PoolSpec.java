@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 /// @param resume the command that starts nodes
 /// @param suspend the command that stops nodes
 /// @param shape what a node offers, as far as that is known before one has joined
+/// @param disksSurvive whether a suspended node keeps its files, so that no result has to move
 @RecordBuilder
 public record PoolSpec(
         String name,
@@ -28,7 +29,8 @@ public record PoolSpec(
         String resume,
         String suspend,
         Optional<Shape> shape,
-        Times times) {
+        Times times,
+        boolean disksSurvive) {
     public static final int MAX_NODES = 1_000;
     public static final int MAX_COMMAND_LENGTH = 8_192;
 
@@ -117,6 +119,16 @@ public record PoolSpec(
         return names.isEmpty()
                 ? IntStream.rangeClosed(1, max).mapToObj(number -> name + "-" + number).toList()
                 : names.subList(0, max);
+    }
+
+    /// {@return whether a node belongs to the pool, even if it is beyond the maximum}
+    public boolean includes(String node) {
+        return names.isEmpty() ? node.matches(name + "-\\d+") : names.contains(node);
+    }
+
+    /// {@return whether results stay on this node while it is suspended}
+    public boolean keepsResultsOn(String node) {
+        return disksSurvive && includes(node);
     }
 
     private static void requireNames(List<String> names, int max) {

@@ -22,4 +22,9 @@ public final class LeavingNodes {
         }
         return names;
     }
+
+    /// {@return those of them whose results have to move first}
+    public static SortedSet<String> losingDisks(Collection<Pool> pools, Collection<Decommission> decommissions) {
+        return of(pools.stream().filter(pool -> !pool.spec().disksSurvive()).toList(), decommissions);
+    }
 }

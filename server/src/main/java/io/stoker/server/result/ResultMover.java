@@ -73,13 +73,17 @@ final class ResultMover {
         return LeavingNodes.of(views.pools(), views.resources(Decommission.KIND, Decommission.class));
     }
 
+    private Set<String> losingDisks() {
+        return LeavingNodes.losingDisks(views.pools(), views.resources(Decommission.KIND, Decommission.class));
+    }
+
     /// One thread calls it.
     void look() {
         if (System.nanoTime() - lookedAt < LOOK_NANOS) {
             return;
         }
         lookedAt = System.nanoTime();
-        Set<String> leaving = leaving();
+        Set<String> leaving = losingDisks();
         stuck.keySet().removeIf(name -> !leaving.contains(name) || views.nodeByName(name).isEmpty());
         for (String name : leaving) {
             views.nodeByName(name)

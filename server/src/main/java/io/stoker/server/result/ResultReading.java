@@ -121,6 +121,13 @@ public final class ResultReading implements AutoCloseable {
         return missing;
     }
 
+    /// Resumes the suspended nodes that have its missing parts.
+    ///
+    /// @return what to tell the user, if there are such nodes
+    public Optional<String> resumeNodes(Controller controller) {
+        return new SuspendedParts(results, controller).resume(job.id(), run);
+    }
+
     /// {@return whether nothing is left of it}
     public boolean isGone() {
         return results.record(job.id()).flatMap(now -> now.runOf(run.firstAttempt())).flatMap(RunResult::gone).isPresent();

@@ -32,7 +32,8 @@ class PoolProgramTest {
                         command,
                         "true",
                         Optional.empty(),
-                        new PoolSpec.Times(1_000, 0, 1_000, timeoutMillis));
+                        new PoolSpec.Times(1_000, 0, 1_000, timeoutMillis),
+                        false);
         return PoolProgram.run(
                 pool,
                 new Pool.Call("gpu", true, 1, List.of("gpu-1", "gpu-2")),

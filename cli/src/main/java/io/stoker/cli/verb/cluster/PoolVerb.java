@@ -160,6 +160,9 @@ public final class PoolVerb {
                                 spec.cooldownSeconds(),
                                 spec.bootTimeoutSeconds(),
                                 spec.commandTimeoutSeconds()));
+        if (spec.disksSurvive()) {
+            line(session, "Disks", "survive, so results stay on suspended nodes");
+        }
         status.nodes()
                 .forEach(node ->
                         line(

@@ -134,15 +134,9 @@ public final class NodeIdentity {
     static List<Event> removeUnnamed(ClusterState state, List<PoolSpec> pools, String by) {
         return state.suspended().values().stream()
                 .map(SuspendedNode::node)
-                .filter(node -> pools.stream().noneMatch(pool -> names(pool, node.spec().name())))
+                .filter(node -> pools.stream().noneMatch(pool -> pool.includes(node.spec().name())))
                 .flatMap(node -> remove(state, node.id(), by).stream())
                 .toList();
-    }
-
-    private static boolean names(PoolSpec pool, String node) {
-        return pool.names().isEmpty()
-                ? node.matches(pool.name() + "-\\d+")
-                : pool.names().contains(node);
     }
 
     private static List<Event> closeFaults(

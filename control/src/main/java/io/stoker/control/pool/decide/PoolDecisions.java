@@ -54,10 +54,16 @@ public final class PoolDecisions {
     public static Optional<Rejection> refusal(ClusterState state, PoolCommand command) {
         Pool pool = state.pools().get(command.name());
         if (command instanceof PoolCommand.PutPool put && (put.create() || pool != null)) {
-            return conflict(state, put).map(Rejection.PoolRefused::new);
+            return conflict(state, put)
+                    .or(() -> SuspendedResults.lossWithout(state, put.name(), put.spec()::includes))
+                    .map(Rejection.PoolRefused::new);
         }
         if (pool == null) {
             return Optional.of(new Rejection.UnknownPool(command.name()));
+        }
+        if (command instanceof PoolCommand.DeletePool) {
+            return SuspendedResults.lossWithout(state, pool.name(), _ -> false)
+                    .map(Rejection.PoolRefused::new);
         }
         boolean stale =
                 command instanceof PoolCommand.UpdatePool update

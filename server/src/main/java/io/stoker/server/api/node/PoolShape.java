@@ -43,7 +43,8 @@ record PoolShape(Views views, boolean administrator) {
                         times.idleMillis() / 1000.0,
                         times.cooldownMillis() / 1000.0,
                         times.bootTimeoutMillis() / 1000.0,
-                        times.commandTimeoutMillis() / 1000.0),
+                        times.commandTimeoutMillis() / 1000.0,
+                        spec.disksSurvive()),
                 new NodePool.Status(
                         status.nodes(Phase.UP).size(),
                         status.nodes(Phase.RESUMING).size(),

@@ -196,13 +196,13 @@ final class OutputRoutes {
                 request.caller(), target, () -> Optional.of(LocalTunnel.open(frames -> reading.sendCheckpoint(job, frames))));
     }
 
-    private static Duplex send(ResultReading reading, Request request, boolean exact) {
+    private Duplex send(ResultReading reading, Request request, boolean exact) {
         String path = path(request);
         Optional<String> refusal = refusal(reading, path, request.query().flag("partial"));
         return LocalTunnel.open(frames -> {
             try (reading) {
                 if (refusal.isPresent()) {
-                    throw new IOException(refusal.get());
+                    throw new IOException(reading.resumeNodes(whole).orElse(refusal.get()));
                 }
                 reading.send(path, exact, frames);
             }

@@ -105,7 +105,8 @@ final class PoolReader {
                             "simulated",
                             "simulated",
                             Optional.of(shape(fields)),
-                            times);
+                            times,
+                            false);
             var known = new TreeMap<>(Map.of("bootTimeout", Long.toString(timeout)));
             PoolSettings.SHAPE.forEach(key -> known.put(key, TABLE.get(spec, TABLE.row(key))));
             return new SimulatedPool(
