@@ -27,6 +27,7 @@ import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.gang.WorkerSize;
+import io.stoker.model.result.InputRules;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
@@ -182,6 +183,10 @@ final class JobSteps {
 
     /// As the HTTP API admits it. A schedule is stored as written, as by an earlier release.
     private static JobSpec admitted(JobFile.Accepted file) {
+        if (file.spec().name().equals("reader")) {
+            // Otherwise only real jobs would have inputs.
+            return InputRules.bound(file.spec().withInputs(file.spec().dependencies().endedJobs()));
+        }
         return JobFeature.standsForPods(file.spec())
                 ? file.spec()
                 : withPrivateValues(ReservedNames.ofJob(file.spec(), _ -> {}));
