@@ -117,7 +117,7 @@ final class ResultDecisions {
         Function<Part, Optional<Part>> each =
                 part -> Optional.of(part.id().equals(id) ? change.apply(part) : part);
         return done(
-                Stream.ofNullable(state.results().get(jobId))
+                Optional.ofNullable(state.results().get(jobId)).stream()
                         .flatMap(one -> ifChanged(one, one.withParts(each)).stream()));
     }
 

@@ -65,7 +65,7 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
 
     /// {@return the results with a part on a node}
     public Stream<JobResult> on(int nodeId) {
-        return Stream.ofNullable(byNode.get(nodeId)).flatMap(this::records);
+        return records(byNode.getOrDefault(nodeId, new TreeSet<>()));
     }
 
     /// {@return a job whose result has a part only on this node, which still answers}

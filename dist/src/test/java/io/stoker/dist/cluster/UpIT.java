@@ -88,6 +88,12 @@ class UpIT {
             assertThat(past.code()).as(past.err()).isZero();
             assertThat(past.out()).contains("as recorded", "\"waitSeconds.mean\"");
             assertThat(shell.run("backup", "cold.backup", "--data-dir", "data").code()).isZero();
+            Path history = folder.resolve("data/history/history.db");
+            Path aside = Files.move(history, folder.resolve("history.db"));
+            Shell.Ran lacking = shell.run("backup", "lacking.backup", "--data-dir", "data");
+            assertThat(lacking.err()).contains("the backup lacks the history");
+            assertThat(lacking.code()).isOne();
+            Files.move(aside, history);
             assertThat(shell.run("restore", "cold.backup", "--data-dir", "data").err())
                     .contains("expected an empty directory");
             Shell.Ran restored = shell.run("restore", "cold.backup", "--data-dir", "restored");

@@ -113,7 +113,7 @@ public final class BackupVerb extends NamedVerb {
             Backup.Contents contents = Backup.unpack(file, Optional.empty());
             BackupParts.describe(image, contents).forEach(session.out()::println);
             warn(contents, session);
-            return ExitCode.OK;
+            return contents.lacks().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
         } catch (JournalException refused) {
             reportFailure(arguments, session);
             throw new CliFailure(ExitCode.FAILURE, String.valueOf(refused.getMessage()));
