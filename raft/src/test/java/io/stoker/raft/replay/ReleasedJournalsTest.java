@@ -34,6 +34,10 @@ class ReleasedJournalsTest {
                             "HardwareChanges.atLevel HARDWARE_PLACEMENT",
                             ONLY_WITH_HARDWARE_CHANGES),
                     Map.entry("InputLocations.of INPUT_NODES", "only the planner asks it"),
+                    Map.entry("InputLocations.of SEALED_RESULTS", "only the planner asks it"),
+                    Map.entry("ResultDecisions.files SEALED_RESULTS", "no earlier release reports files"),
+                    Map.entry("ResultEvolver.levelRises SEALED_RESULTS", ONLY_AT_THE_UPGRADE),
+                    Map.entry("ResultEvolver.levelRises SEALED_RESULTS'", ONLY_AT_THE_UPGRADE),
                     Map.entry(
                             "Ledger.release BACKDATED_EXITS",
                             "only that feature releases in the past"),
