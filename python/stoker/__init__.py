@@ -4,6 +4,7 @@ from . import worker
 from ._client import Client
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
 from ._job import Job
+from ._result import Result
 
 __version__ = "0.6.0"
-__all__ = ["ApiError", "Client", "Job", "JobFailed", "StokerError", "Unavailable", "worker"]
+__all__ = ["ApiError", "Client", "Job", "JobFailed", "Result", "StokerError", "Unavailable", "worker"]

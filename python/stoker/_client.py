@@ -15,6 +15,7 @@ from . import _archive, _git, _paths, _platform, _upload
 from ._discovery import find_servers
 from ._errors import ApiError
 from ._job import Job
+from ._result import Result
 from ._transport import Transport, with_query
 
 _NO_UPLOAD = "sha256:" + "0" * 64
@@ -85,6 +86,22 @@ class Client:
             yield from (Job(self._transport, item["metadata"]) for item in page["items"])
             query["continue"] = page["metadata"]["continue"]
             if not query["continue"] or "limit" in filters:
+                return
+
+    def result(self, name: str) -> Result:
+        """Finds a named result, or one of its versions, by `[USER/]NAME[:VERSION]`."""
+        found = Result(self._transport, name, _login_name())
+        found.get()
+        return found
+
+    def results(self) -> Iterator[Result]:
+        """Yields your named results, and those that are shared with you."""
+        query: dict[str, object] = {"limit": 1000}
+        while True:
+            page = self.request("GET", with_query("/api/v1/results", query))
+            yield from (Result(self._transport, f"{item['owner']}/{item['name']}") for item in page["items"])
+            query["continue"] = page["metadata"]["continue"]
+            if not query["continue"]:
                 return
 
     def upload(self, folder: str | os.PathLike[str], *, user: str | None = None) -> str:

@@ -15,6 +15,7 @@ from ._archive import Receiver
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
 from ._log_groups import RankGroup
 from ._platform import local_name
+from ._result import Result, save
 from ._transport import Transport, with_query
 
 _ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")
@@ -178,6 +179,10 @@ class Job:
                 return None
             raise
         return page
+
+    def save(self, name: str, *, checkpoint: bool = False) -> Result:
+        """Makes its result, or its newest checkpoint, the next version of `name`. Returns when a copy exists."""
+        return save(self._transport, self.id, name, checkpoint)
 
     def download(
         self,

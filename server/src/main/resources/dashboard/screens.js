@@ -2,7 +2,7 @@
 // so a new screen is a file screens/NAME.js and one entry here.
 import { html } from 'lit';
 import { simulates, smallFleet } from './core/fleet.js';
-import { myName, seesAll } from './core/roles.js';
+import { maySubmit, myName, seesAll } from './core/roles.js';
 
 /**
  * @typedef {object} Screen
@@ -97,6 +97,17 @@ export const SCREENS = [
     topics: () => [],
     cli: () => 'stoker schedule list',
     icon: 'M8 14a6 6 0 100-12 6 6 0 000 12zM8 5v3l2 1.5',
+  },
+  {
+    name: 'results',
+    title: 'Results',
+    key: 'l',
+    daily: true,
+    offered: maySubmit,
+    view: () => html`<results-screen></results-screen>`,
+    topics: () => [],
+    cli: () => 'stoker results',
+    icon: 'M8 1.5l5.5 3v7l-5.5 3-5.5-3v-7zM2.5 4.5L8 7.5l5.5-3M8 7.5v7',
   },
   {
     name: 'nodes',

@@ -22,6 +22,9 @@ import io.stoker.api.job.ScaleRequest;
 import io.stoker.api.job.Schedule;
 import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.api.result.ResultStatus;
+import io.stoker.api.result.ResultVersions;
+import io.stoker.api.result.SaveRequest;
+import io.stoker.api.result.ShareRequest;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.stream.LogChanges;
 import io.stoker.client.wire.ClientException;
@@ -216,5 +219,42 @@ public final class Jobs extends Resources<Job> {
     public Frames tunnel(String id, String kind, Query query) {
         Endpoint target = collection().at(id).at(kind).with(query);
         return target.server().tunnel(target.path());
+    }
+
+    /// Named results. A query names another `owner`, or one `version`.
+    public static final class Results {
+        private final Endpoint collection;
+
+        Results(Endpoint collection) {
+            this.collection = collection;
+        }
+
+        public Items<ResultVersions> list() {
+            return collection.list(ResultVersions.class, Integer.MAX_VALUE);
+        }
+
+        public Reply<ResultVersions> get(String name, Query query) {
+            return collection.at(name).with(query).get(ResultVersions.class);
+        }
+
+        /// {@return the result with its new version, which is still being saved}
+        public Reply<ResultVersions> save(String name, SaveRequest request) {
+            return collection.at(name).at("versions").send("POST", request, ResultVersions.class);
+        }
+
+        /// @param shares whether they gain access, or lose it
+        public Reply<ResultVersions> share(String name, Query query, List<String> with, boolean shares) {
+            return collection.at(name).at(shares ? "share" : "unshare").with(query).send("POST", new ShareRequest(with), ResultVersions.class);
+        }
+
+        public void delete(String name, Query query) {
+            collection.at(name).with(query).delete();
+        }
+
+        /// {@return a tunnel that sends a version's files}
+        public Frames files(String name, Query query) {
+            Endpoint target = collection.at(name).at("files").with(query);
+            return target.server().tunnel(target.path());
+        }
     }
 }

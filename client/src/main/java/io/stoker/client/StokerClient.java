@@ -159,6 +159,10 @@ public record StokerClient(ServerClient connection) {
         return new Secrets(api("secrets"), owner);
     }
 
+    public Jobs.Results results() {
+        return new Jobs.Results(api("results"));
+    }
+
     public Controllers controllers() {
         return new Controllers(api("controllers"));
     }

@@ -31,6 +31,7 @@ import io.stoker.cli.verb.cluster.TopologyVerb;
 import io.stoker.cli.verb.files.AcceptPartialVerb;
 import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.files.DeleteOutputsVerb;
+import io.stoker.cli.verb.files.ResultVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
 import io.stoker.cli.verb.job.DecisionVerb;
 import io.stoker.cli.verb.job.EffVerb;
@@ -107,7 +108,8 @@ public final class Verbs {
                 new BatchVerb(),
                 new DeleteOutputsVerb(),
                 new AcceptPartialVerb(),
-                SecretVerb.verb(),
+                ResultVerb.verb(),
+ SecretVerb.verb(),
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),

@@ -28,6 +28,7 @@ class AliasTest {
                     "decision list = decision",
                     "decision show 7.1 = decision 7.1",
                     "schedules = schedule list",
+                    "results = result list",
                     "service set chat 4 = service scale chat 4",
                     "node list = nodes",
                     "node show n01 = node n01",

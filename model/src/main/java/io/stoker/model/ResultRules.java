@@ -1,7 +1,6 @@
 package io.stoker.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
-import io.stoker.model.result.InputRules;
 import java.util.List;
 
 /// What a job leaves for others in its output directory, and takes from them.
@@ -12,8 +11,9 @@ import java.util.List;
 /// @param keepMillis how long it is kept after the job's end; 0 for as long as nodes keep what jobs
 ///   left
 /// @param inputs how it takes the results of others
+/// @param name under which its result is saved when it completes; empty for none
 @RecordBuilder
-public record ResultRules(List<String> promised, long keepMillis, InputRules inputs) {
+public record ResultRules(List<String> promised, long keepMillis, InputRules inputs, String name) {
 
     /// It promises nothing.
     public static final ResultRules NONE = new ResultRules(List.of(), 0);
@@ -31,6 +31,9 @@ public record ResultRules(List<String> promised, long keepMillis, InputRules inp
                     "outputs: expected at most %d, found %d".formatted(MOST, promised.size()));
         }
         promised.forEach(ResultRules::require);
+        if (!name.isEmpty()) {
+            VersionName.requireName("result", name);
+        }
         if (keepMillis < 0) {
             throw new IllegalArgumentException(
                     "keepOutputs: expected 0 or more milliseconds, found " + keepMillis);
@@ -38,7 +41,12 @@ public record ResultRules(List<String> promised, long keepMillis, InputRules inp
     }
 
     public ResultRules(List<String> promised, long keepMillis) {
-        this(promised, keepMillis, InputRules.DEFAULT);
+        this(promised, keepMillis, InputRules.DEFAULT, "");
+    }
+
+    /// {@return whether the job makes or reads a named result}
+    public boolean usesNames() {
+        return !name.isEmpty() || !inputs.named().isEmpty();
     }
 
     /// {@return whether the job asks for anything about its own outputs}

@@ -7,6 +7,7 @@ import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
 import io.stoker.model.command.IssuerUserCommand;
+import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.NodeTestCommand;
 import io.stoker.model.command.PodCommand;
 import io.stoker.model.command.PoolCommand;
@@ -24,6 +25,7 @@ import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.SimilarJobsRecord;
+import io.stoker.protocol.result.NamedResultCodec;
 import io.stoker.protocol.result.ResultCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -185,6 +187,7 @@ public final class CommandCodec {
             case Command.RecordUsage c -> record.setRecordUsage(KeyCodec.encode(c));
             case SecretCommand c -> record.setUser(UserCodec.encode(c));
             case ResultCommand c -> record.setResult(ResultCodec.encode(c));
+case NamedResultCommand c -> record.setNamedResult(NamedResultCodec.encode(c));
             case Command.SetPriority c ->
                     record.setSetPriority(
                             CommandRecord.SetPriority.newBuilder()
@@ -393,6 +396,7 @@ public final class CommandCodec {
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
+case NAMED_RESULT -> NamedResultCodec.decode(record.getAt(), record.getNamedResult());
                 case RECORD_USE, MARK_IDLE, GROW_WORKER -> UseCodec.decode(record);
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());

@@ -4,6 +4,7 @@ import io.stoker.model.CheckpointRules;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.FailureRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobSpecBuilder;
 import io.stoker.model.LaunchRules;
@@ -14,9 +15,9 @@ import io.stoker.model.ResultRules;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.capacity.Level;
-import io.stoker.model.result.InputRules;
 import io.stoker.protocol.proto.DependencyCondition;
 import io.stoker.protocol.proto.DependencyKind;
+import io.stoker.protocol.result.NamedResultCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +93,9 @@ final class RulesCodec {
                             .setNoInputs(InputRules.of(spec).none())
                             .addAllOptionalInputs(InputRules.of(spec).optional())
                             .addAllInputsByIndex(InputRules.of(spec).byIndex())
-                            .setAwaitedInput(InputRules.of(spec).awaited()));
+                            .setAwaitedInput(InputRules.of(spec).awaited())
+ .setName(spec.results().name())
+ .addAllNamedInputs(InputRules.of(spec).named().stream().map(NamedResultCodec::encode).toList()));
         }
         if (!spec.output().equals(OutputRules.NONE)) {
             message.setOutput(
@@ -168,7 +171,7 @@ final class RulesCodec {
         if (message.hasResults()) {
             var results = message.getResults();
             spec.results(new ResultRules(results.getPromisedList(), results.getKeepMillis(),
- new InputRules(results.getNoInputs(), results.getOptionalInputsList(), results.getInputsByIndexList(), results.getAwaitedInput())));
+ new InputRules(results.getNoInputs(), results.getOptionalInputsList(), results.getInputsByIndexList(), results.getAwaitedInput(), results.getNamedInputsList().stream().map(NamedResultCodec::decode).toList()), results.getName()));
         }
         if (message.hasOutput()) {
             spec.output(

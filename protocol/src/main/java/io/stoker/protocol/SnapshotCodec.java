@@ -41,6 +41,7 @@ import io.stoker.model.power.PowerBudget;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.service.HeldName;
 import io.stoker.model.service.LoadHistory;
@@ -56,6 +57,7 @@ import io.stoker.protocol.proto.ReliabilityRecord;
 import io.stoker.protocol.proto.SuspendedNodeRecord;
 import io.stoker.protocol.proto.TimelineRecord;
 import io.stoker.protocol.proto.UserIdRecord;
+import io.stoker.protocol.result.NamedResultCodec;
 import io.stoker.protocol.result.ResultCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -180,7 +182,8 @@ public final class SnapshotCodec {
                             .setUserId(
                                     UserIdRecord.newBuilder().setUser(one.user()).setId(one.id()));
             case JobResult one -> PieceRecord.newBuilder().setJobResult(ResultCodec.encode(one));
-            case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
+            case NamedResult one -> PieceRecord.newBuilder().setNamedResult(NamedResultCodec.encode(one));
+case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
             case LoadHistory history ->
                     PieceRecord.newBuilder().setLoadHistory(ServiceCodec.encode(history));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
@@ -455,7 +458,8 @@ public final class SnapshotCodec {
                         resources.add(
                                 new UserId(piece.getUserId().getUser(), piece.getUserId().getId()));
                 case JOB_RESULT -> resources.add(ResultCodec.decode(piece.getJobResult()));
-                case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
+                case NAMED_RESULT -> resources.add(NamedResultCodec.decode(piece.getNamedResult()));
+case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));

@@ -8,6 +8,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.ExitCodes;
 import io.stoker.model.FailureRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
@@ -21,6 +22,7 @@ import io.stoker.model.Role;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
+import io.stoker.model.VersionName;
 import io.stoker.model.WaitFor;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
@@ -30,7 +32,6 @@ import io.stoker.model.capacity.NamedResources;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.generator.Draws;
-import io.stoker.model.result.InputRules;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,8 +135,9 @@ abstract class RandomJobs extends RandomValues {
         }
         if (draws.happens(0.3)) {
             List<String> promised = list(3, () -> "out/" + draws.below(9) + "-{rank}*");
-            var inputs = new InputRules(draws.happens(0.5), list(2, this::positiveLong), list(2, this::positiveLong), draws.below(3));
-            spec = spec.withResults(new ResultRules(promised, positiveLong(), inputs));
+            var inputs = new InputRules(draws.happens(0.5), list(2, this::positiveLong), list(2, this::positiveLong), draws.below(3),
+ promised.isEmpty() ? List.of() : List.of(new InputRules.Named("model", new VersionName("ada", "llm", promised.size() - 1))));
+ spec = spec.withResults(new ResultRules(promised, positiveLong(), inputs, inputs.none() ? "llm" : ""));
         }
         if (draws.happens(0.2)) {
             spec = spec.toBuilder().setupKey(Optional.of(list(3, () -> text(1, 9)))).build();

@@ -1,14 +1,20 @@
 package io.stoker.protocol;
 
+import io.stoker.model.InputRules;
+import io.stoker.model.InputRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.ResultRules;
+import io.stoker.model.VersionName;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.command.Command;
+import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.PartBuilder;
 import io.stoker.model.result.Place;
+import io.stoker.model.result.Provenance;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +42,18 @@ final class ResultExamples {
         all.put("SealParts", new ResultCommand.SealParts(at, List.of(new ResultCommand.Sealed(17, PART, SEAL))));
         all.put("AddPlace", new ResultCommand.AddPlace(at, 17, PART, Place.STORE));
         all.put("DropPlace", new ResultCommand.DropPlace(at, 17, PART, new Place(1, "nfs"), "full"));
+        var name = new VersionName("ada", "llm", 2);
+        var from = new Provenance(17, "train", "nlp", 1, 5, 40, "sha256:0f", "c0ffee", true, List.of(16L), List.of("bob/data:1"));
+        all.put("SaveResult", new NamedResultCommand.SaveResult(at, name.withNumber(0), from));
+        all.put("ShareResult", new NamedResultCommand.ShareResult(at, name.withNumber(0), List.of("bob", "queue:nlp"), true));
+        all.put("DeleteResult", new NamedResultCommand.DeleteResult(at, name));
+        all.put("AddCopy", new NamedResultCommand.AddCopy(at, name, new Part.Seal("5ea1", 2, 3), Place.STORE));
+        all.put("DropCopy", new NamedResultCommand.DropCopy(at, name, new Place(1, ""), "gone"));
+        all.put("ReportCopyProblem", new NamedResultCommand.ReportCopyProblem(at, name, "gone", true));
+        var reads = InputRulesBuilder.builder(InputRules.DEFAULT).named(List.of(new InputRules.Named("base", name))).build();
+        all.put(
+                "SubmitJob.namedResults",
+                new Command.SubmitJob(at, JobSpec.named("tune").withResults(new ResultRules(List.of(), 0, reads, "tuned")), Optional.empty()));
         all.put("AcceptPartial", new ResultCommand.AcceptPartial(at, 17, "ada"));
         all.put("AwaitInput", new ResultCommand.AwaitInput(at, 17, 5, "node a is silent"));
         all.put("ReportWorkerExited.files", new Command.ReportWorkerExited(at, 17, 5, 1, WorkerExit.SUCCESS, 0, 0, true));

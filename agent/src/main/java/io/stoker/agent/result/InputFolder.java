@@ -3,6 +3,7 @@ package io.stoker.agent.result;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.model.edge.FileModes;
+import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
@@ -14,6 +15,7 @@ import io.stoker.protocol.result.MergedResult;
 import io.stoker.protocol.result.ResultException;
 import io.stoker.protocol.result.ResultSource;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,15 +28,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Makes one folder of the layers that a worker reads as one input.
 ///
-/// @param input the job whose result it is
+/// @param input the job whose result it is; 0 for a named result
 record InputFolder(NodeResults results, InputCopies copies, StartingWorker worker, long input, Exchange leader) {
 
-    /// {@return the folder in place if it is all here, else a copy, which is made unless it is here}
+    /// {@return the folder in place if it is all here, else a copy, which is made unless it is
+    /// here}
     Path of(ResultPlan plan) throws IOException {
         List<ResultLayer> layers = plan.getLayersList();
         if (inPlace(layers).orElse(null) instanceof Path original) {
@@ -47,7 +51,7 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
                 ? PartFolder.ofJob(results.directories(), layers.getFirst().getFolder().getJobFolder(), "views")
                 : copies.root();
         // A copy is not synced, so it is not trusted after a reboot.
-        String name = input + "." + version(layers, besideOriginals ? "" : ProcessStat.bootId());
+        String name = label(layers.getFirst()) + version(layers, besideOriginals ? "" : ProcessStat.bootId());
         try (var _ = results.locks().lock(parent.resolve(name))) {
             // A copy that a job has changed may still be in use, so the next one gets another name.
             for (int number = 1; ; number++) {
@@ -55,13 +59,52 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
                 PartFolder copy = PartFolder.whole(place);
                 copies.use(worker.directory(), copy.outputs());
                 if (Files.notExists(place)) {
-                    write(layers, place);
+                    fetch(layers, place);
                 } else if (!isIntact(copy)) {
                     continue;
                 }
                 Files.readAllLines(copy.note("notes")).forEach(worker.directory()::explain);
                 return copy.outputs();
             }
+        }
+    }
+
+    /// {@return the beginning of the names of all users' copies}
+    private String label(ResultLayer first) {
+        return input + (input == 0 ? first.getFolder().getJobFolder() : "") + ".";
+    }
+
+    /// A version that another user's job has fetched does not travel again.
+    private void fetch(List<ResultLayer> layers, Path place) throws IOException {
+        ResultLayer first = layers.getFirst();
+        Optional<PartFolder> other = input != 0 || first.getLocal() ? Optional.empty() : otherCopy(first);
+        if (other.isPresent()) {
+            try {
+                write(layers, place, _ -> new CachedFiles(leader, other.get()));
+                return;
+            } catch (TreeCopy.LayerFailure changedOrRemoved) {
+                // The leader has it.
+            }
+        }
+        write(layers, place, this::source);
+    }
+
+    private Optional<PartFolder> otherCopy(ResultLayer layer) throws IOException {
+        try (Stream<Path> all = Files.list(copies.root())) {
+            return all.filter(copy -> copy.getFileName().toString().startsWith(label(layer))).findAny().map(PartFolder::whole);
+        }
+    }
+
+    /// The leader's manifest checks each chunk of them.
+    private record CachedFiles(Exchange leader, PartFolder copy) implements ResultSource {
+        @Override
+        public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+            return leader.list(folder, listing);
+        }
+
+        @Override
+        public InputStream read(ResultFolder folder, List<ResultEntry> files) {
+            return new FolderReader(copy::root).stream(files);
         }
     }
 
@@ -138,7 +181,7 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
         return layer.getLocal() ? results : leader;
     }
 
-    private void write(List<ResultLayer> layers, Path place) throws IOException {
+    private void write(List<ResultLayer> layers, Path place, Function<ResultLayer, ResultSource> sources) throws IOException {
         var manifests = new LinkedHashMap<ResultLayer, ResultManifest>();
         var linkable = new HashMap<ResultLayer, PartFolder>();
         for (ResultLayer layer : layers) {
@@ -149,7 +192,7 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
         Path partial = copies.begin(place, TreeCopy.bytes(copied));
         try {
             PartFolder copy = PartFolder.whole(partial);
-            new TreeCopy(worker.createFolder(copy.outputs()), worker.files(), this::source, worker.progress())
+            new TreeCopy(worker.createFolder(copy.outputs()), worker.files(), sources, worker.progress())
                     .write(merged.items(), linkable);
             ResultManifest.Builder written = ResultManifest.newBuilder();
             for (MergedResult.Item item : merged.items()) {

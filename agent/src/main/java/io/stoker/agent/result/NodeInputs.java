@@ -49,10 +49,18 @@ public final class NodeInputs {
     /// @throws Program.NotRunnable if it is gone or damaged, or this node has no room for it
     public Path find(StartingWorker worker, long input) throws IOException, Program.NotRunnable {
         InputCopies copies = Objects.requireNonNull(connection).copies();
-        if (worker.order().recovery().result().emptyInputs().contains(input)) {
-            return copies.empty();
-        }
-        var request = ResultRequest.Input.newBuilder().setWorker(worker.name()).setJobId(input).build();
+        return worker.order().recovery().result().emptyInputs().contains(input)
+                ? copies.empty()
+                : find(worker, ResultRequest.Input.newBuilder().setWorker(worker.name()).setJobId(input).build());
+    }
+
+    /// {@return the folder of the named result under a key of `inputs`}
+    public Path find(StartingWorker worker, String key) throws IOException, Program.NotRunnable {
+        return find(worker, ResultRequest.Input.newBuilder().setWorker(worker.name()).setKey(key).build());
+    }
+
+    private Path find(StartingWorker worker, ResultRequest.Input request) throws IOException, Program.NotRunnable {
+        InputCopies copies = Objects.requireNonNull(connection).copies();
         long failedAt = 0;
         for (int tries = 1; ; tries++) {
             ResultException failure;
@@ -60,7 +68,7 @@ public final class NodeInputs {
                 ResultPlan plan = leader.ask(ResultRequest.newBuilder().setInput(request), ResultPlan.parser());
                 Path folder = plan.getLayersCount() == 0
                         ? copies.empty()
-                        : new InputFolder(results, copies, worker, input, leader).of(plan);
+                        : new InputFolder(results, copies, worker, request.getJobId(), leader).of(plan);
                 plan.getNotesList().forEach(worker.directory()::explain);
                 return folder;
             } catch (TreeCopy.LayerFailure failed) {
@@ -97,7 +105,8 @@ public final class NodeInputs {
     private static void giveUpIfDue(
             StartingWorker worker, ResultRequest.Input input, ResultException failure, Duration failing)
             throws IOException, Program.NotRunnable {
-        String text = "input: the result of job %d cannot be read: %s".formatted(input.getJobId(), failure.getMessage());
+        String what = input.getKey().isEmpty() ? "the result of job " + input.getJobId() : input.getKey();
+        String text = "input: %s cannot be read: %s".formatted(what, failure.getMessage());
         switch (failure.kind()) {
             case NO_ROOM -> throw new Program.NotRunnable(126, text);
             case GONE, DAMAGED, REFUSED -> throw Program.NotRunnable.onAnyNode(126, text);

@@ -27,6 +27,9 @@ import java.util.Optional;
 /// | `12.copies/DIGEST` | a part that came from another node, closed to all jobs |
 /// | `12.views` | merged folders for readers, in a shared `nodeOutputs` |
 ///
+/// A version of a named result is `named/KEY`, beside the agent's own `outputs`. No clean-up
+/// touches it.
+///
 /// @param notes the beginning of the names of the files that describe it
 public record PartFolder(Path outputs, Path beside, Path notes) {
 
@@ -46,6 +49,9 @@ public record PartFolder(Path outputs, Path beside, Path notes) {
     }
 
     static PartFolder of(Directories directories, ResultFolder folder) throws IOException {
+        if (folder.getKind() == ResultFolder.Kind.NAMED && folder.getJobFolder().matches("\\p{XDigit}{32}")) {
+            return whole(directories.workers().resolveSibling("named").resolve(folder.getJobFolder()));
+        }
         if (!folder.getJobFolder().matches("\\d{1,18}(/\\d{1,10})?")
                 || !folder.getDigest().matches("(\\p{XDigit}{64})?")) {
             throw new IOException("the request for a result is malformed");

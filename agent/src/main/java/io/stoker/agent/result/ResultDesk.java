@@ -10,19 +10,24 @@ import io.stoker.model.edge.FileModes;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
+import io.stoker.protocol.proto.ResultPlan;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.Exchange;
 import io.stoker.protocol.result.Manifests;
 import io.stoker.protocol.result.MergedResult;
 import io.stoker.protocol.result.ResultCodec;
 import io.stoker.protocol.result.ResultException;
+import io.stoker.protocol.result.ResultSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Function;
 
 /// Answers the leader's requests about this node's results.
 public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
@@ -49,6 +54,12 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
         } else if (request.hasStore()) {
             store(request.getStore(), leader);
             leader.send(ResultRequest.newBuilder().setDone(true).build());
+        } else if (request.hasSave()) {
+            save(request.getSave(), leader);
+            leader.send(ResultRequest.newBuilder().setDone(true).build());
+        } else if (request.hasCheck()) {
+            check(request.getCheck());
+            leader.confirm();
         } else if (request.hasKept()) {
             leader.send(checkpoints.parts(request.getKept()));
         } else if (request.hasDelete()) {
@@ -59,28 +70,71 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
         }
     }
 
-    /// The copy has its name only when it is whole and on disk.
     private void store(ResultFolder folder, Exchange leader) throws IOException {
-        ResultFolder copy = folder.toBuilder().setKind(ResultFolder.Kind.COPY).build();
-        Path place = PartFolder.of(results.directories(), copy).outputs().resolveSibling("");
+        boolean named = folder.getKind() == ResultFolder.Kind.NAMED;
+        create(named ? folder : folder.toBuilder().setKind(ResultFolder.Kind.COPY).build(), partial -> {
+            ResultManifest manifest = Manifests.checked(folder, leader.list(folder, ResultRequest.Listing.SEALED));
+            var layers = new LinkedHashMap<>(Map.of(ResultLayer.newBuilder().setFolder(folder).build(), manifest));
+            copy(MergedResult.stored(layers), partial, _ -> leader);
+            return manifest;
+        });
+    }
+
+    /// Makes a version's first copy, which is one tree with a manifest of its own.
+    private void save(ResultRequest.Save save, Exchange leader) throws IOException {
+        Function<ResultLayer, ResultSource> sources = layer -> layer.getLocal() ? new NodeFolders(results, checkpoints) : leader;
+        create(save.getFolder(), partial -> {
+            SequencedMap<ResultLayer, ResultManifest> layers = list(save.getPlan(), sources);
+            boolean checkpoint = layers.firstEntry().getKey().getFolder().getKind() == ResultFolder.Kind.CHECKPOINT;
+            MergedResult merged = checkpoint ? MergedResult.checkpoint(layers) : MergedResult.visible(layers);
+            if (merged.items().isEmpty()) {
+                throw new ResultException(ResultException.Kind.GONE, "it has no file");
+            }
+            PartFolder copy = PartFolder.whole(partial);
+            copy(merged, Files.createDirectory(copy.outputs()), sources);
+            if (checkpoint && !list(save.getPlan(), sources).equals(layers)) {
+                throw new ResultException(ResultException.Kind.AWAY, "the job changed it while it was read");
+            }
+            return results.scan(copy, save.getFolder(), ResultRequest.Listing.SEALED);
+        });
+    }
+
+    private static SequencedMap<ResultLayer, ResultManifest> list(ResultPlan plan, Function<ResultLayer, ResultSource> sources)
+            throws IOException {
+        var layers = new LinkedHashMap<ResultLayer, ResultManifest>();
+        for (ResultLayer layer : plan.getLayersList()) {
+            layers.put(layer, sources.apply(layer).list(layer.getFolder(), ResultRequest.Listing.SEALED));
+        }
+        return layers;
+    }
+
+    private void copy(MergedResult merged, Path target, Function<ResultLayer, ResultSource> sources) throws IOException {
+        DiskSpace disk = DiskSpace.of(target);
+        if (disk.totalBytes() > 0 && disk.freeBytes() - TreeCopy.bytes(merged.items()) < disk.totalBytes() / 5) {
+            throw new ResultException(
+                    ResultException.Kind.NO_ROOM, "less than a fifth of its disk would stay free");
+        }
+        new TreeCopy(target, UserFiles.AGENT, sources, () -> {}).write(merged.items(), Map.of());
+    }
+
+    @FunctionalInterface
+    private interface Filling {
+        ResultManifest fill(Path partial) throws IOException;
+    }
+
+    /// The copy has its name only when it is whole and on disk.
+    private void create(ResultFolder folder, Filling filling) throws IOException {
+        Path place = PartFolder.of(results.directories(), folder).outputs().resolveSibling("");
         Path partial = place.resolveSibling("partial-" + place.getFileName());
         try (var _ = results.locks().lock(place)) {
             if (Files.isDirectory(place)) {
                 return;
             }
-            ResultManifest manifest = Manifests.checked(folder, leader.list(folder, ResultRequest.Listing.SEALED));
-            var layers = new LinkedHashMap<>(Map.of(ResultLayer.newBuilder().setFolder(folder).build(), manifest));
-            List<MergedResult.Item> items = MergedResult.stored(layers).items();
-            DiskSpace disk = DiskSpace.of(results.directories().outputs());
-            if (disk.totalBytes() > 0 && disk.freeBytes() - TreeCopy.bytes(items) < disk.totalBytes() / 5) {
-                throw new ResultException(
-                        ResultException.Kind.NO_ROOM, "less than a fifth of its disk would stay free");
-            }
             InputCopies.delete(partial);
             PartFolder.passable(place.resolveSibling(""));
             Files.createDirectory(partial, FileModes.attributes(partial, 0700));
             try {
-                new TreeCopy(partial, UserFiles.AGENT, _ -> leader, () -> {}).write(items, Map.of());
+                ResultManifest manifest = filling.fill(partial);
                 Files.createDirectories(PartFolder.whole(partial).outputs());
                 PartFolder.write(PartFolder.whole(partial).manifest(folder.getAttempt()), manifest);
                 FileSync.fileSystem(partial);
@@ -92,9 +146,26 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
         }
     }
 
+    private void check(ResultFolder folder) throws IOException {
+        PartFolder part = results.existing(folder);
+        Path manifest = part.manifest(folder.getAttempt());
+        ResultManifest sealed = Manifests.checked(folder, PartFolder.read(manifest).orElse(ResultManifest.getDefaultInstance()));
+        // No file has been checked since then, so all are read.
+        Files.setLastModifiedTime(manifest, FileTime.fromMillis(0));
+        NodeResults.verify(part, manifest, sealed);
+    }
+
     private void delete(ResultFolder folder) throws IOException {
         Directories directories = results.directories();
         PartFolder part = PartFolder.of(directories, folder);
+        if (folder.getKind() == ResultFolder.Kind.NAMED) {
+            Path place = part.outputs().resolveSibling("");
+            try (var _ = results.locks().lock(place)) {
+                InputCopies.delete(place);
+                InputCopies.delete(place.resolveSibling("partial-" + place.getFileName()));
+            }
+            return;
+        }
         if (folder.getKind() == ResultFolder.Kind.COPY) {
             InputCopies.delete(part.outputs().resolveSibling(""));
         } else if (Files.exists(part.outputs())) {

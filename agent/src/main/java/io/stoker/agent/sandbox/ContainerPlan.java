@@ -146,6 +146,11 @@ public record ContainerPlan(
                 }
             }
         }
+        variables.forEach((name, path) -> {
+            if (name.matches("STOKER_INPUT_(?!DIRS?$|PIECES$)\\w+") && path.matches("/[^\t\n]*")) {
+                all.add(line(path, path, "ro+nofail"));
+            }
+        });
         return all;
     }
 

@@ -9,11 +9,13 @@ import io.stoker.agent.sandbox.Bind;
 import io.stoker.agent.sandbox.PrivateShm;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.InputRules;
 import io.stoker.model.ReplicaTemplate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -89,17 +91,27 @@ final class ResultSteps {
 
         @Override
         public void setUp(Launch launch) throws IOException, Program.NotRunnable {
-            if (launch.job().inputs().isEmpty()) {
+            List<InputRules.Named> named = InputRules.of(launch.job()).named();
+            if (launch.job().inputs().isEmpty() && named.isEmpty()) {
                 return;
+            }
+            var all = new LinkedHashSet<Path>();
+            for (InputRules.Named one : named) {
+                Path folder = inputs.find(worker(launch, inputs, name(), one.version().text()), one.key());
+                launch.variables.put(one.variable(), folder.toString());
+                all.add(folder);
             }
             List<Path> folders = new ArrayList<>();
             for (long id : launch.job().inputs()) {
                 folders.add(inputs.find(worker(launch, inputs, name(), "the result of job " + id), id));
             }
-            launch.inputs = folders.stream().distinct().toList();
-            launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
-            launch.variables.put(
-                    "STOKER_INPUT_DIRS", folders.stream().map(Path::toString).collect(Collectors.joining(":")));
+            if (!folders.isEmpty()) {
+                launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
+                launch.variables.put(
+                        "STOKER_INPUT_DIRS", folders.stream().map(Path::toString).collect(Collectors.joining(":")));
+            }
+            all.addAll(folders);
+            launch.inputs = List.copyOf(all);
             if (launch.image.isEmpty() && !InputCopies.usedBy(launch.directory).isEmpty() && mounts.mountable()) {
                 Files.writeString(launch.directory.path().resolve(READ_ONLY), "");
             }

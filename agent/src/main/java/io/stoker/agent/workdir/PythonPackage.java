@@ -23,7 +23,7 @@ public final class PythonPackage {
                     """
                     _archive _batches _checkpoints _client _collectives _comparison _config _connections
                     _credentials _discovery _errors _exchange _git _gradients _hang _job _log_groups _login _membership _platform
-                    _objects _paths _process _ranks _regrouping _rendezvous _replicas _rotation _rpc _shards _state
+                    _objects _paths _process _ranks _regrouping _rendezvous _replicas _result _rotation _rpc _shards _state
                     _inference _inference_calls _inference_files _map _structure _transport _upload torch worker
                     _imports _listener _proxy _random_states resume/__init__ resume/_carried resume/_lightning resume/_lightning_run
                     resume/_trackers resume/_caller resume/_fingerprints resume/_identity resume/_selection

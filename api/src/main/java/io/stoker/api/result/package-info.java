@@ -1,4 +1,4 @@
-/// What jobs leave behind.
+/// Named results.
 @NullMarked
 package io.stoker.api.result;
 

@@ -27,7 +27,7 @@ import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.gang.WorkerSize;
-import io.stoker.model.result.InputRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;

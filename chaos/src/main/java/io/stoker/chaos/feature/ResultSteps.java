@@ -28,6 +28,7 @@ record ResultSteps(Client client, Draws draws) {
             }
             client.after(PERIOD_SECONDS, () -> run(seconds - PERIOD_SECONDS));
         }
+        new NamedResultSteps(client, draws).run(last);
         for (JobResult result : List.copyOf(client.state().results().values())) {
             if (last || result.current().outcome() != RunResult.Outcome.OPEN) {
                 result.parts().distinct().forEach(part -> keep(result.jobId(), part, last));

@@ -13,7 +13,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.WaitFor;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.pending.PendingReason;
-import io.stoker.model.result.InputRules;
+import io.stoker.model.result.InputWaits;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ record Gate(PendingReason reason, String change) {
         }
         PodJob.waitReason(job.spec())
                 .ifPresent(reason -> gates.add(new Gate(reason, "pods that can start")));
-        InputRules.waitReason(job.spec())
+        InputWaits.waitReason(job.spec())
                 .ifPresent(reason -> gates.add(new Gate(reason, "inputs: none")));
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause() != null && job.cause() != Cause.REQUEUED;

@@ -10,6 +10,7 @@ import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
 import io.stoker.model.command.IssuerUserCommand;
+import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.NodeTestCommand;
 import io.stoker.model.command.PodCommand;
 import io.stoker.model.command.PoolCommand;
@@ -56,6 +57,7 @@ public final class Decider {
             case UserCommand c -> UserDecisions.decide(state, c);
             case SecretCommand c -> UserDecisions.decide(state, c);
             case ResultCommand c -> ResultDecisions.decide(state, c);
+case NamedResultCommand c -> NamedResultDecisions.decide(state, c);
             case Command.ScaleJob c -> ScaleDecisions.scale(state, c);
             case Command.SetDependencies c -> DependencyDecisions.set(state, c);
             case Command.EndPause c -> JobDecisions.endPause(state, c);

@@ -10,10 +10,12 @@ import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.queue.InheritedSetting;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.service.Service;
 import io.stoker.model.text.HostList;
 import io.stoker.scheduler.state.Policies;
+import java.util.ArrayList;
 import java.util.Optional;
 
 /// Decisions about queues. Whatever is set holds for starts from now on; nothing that runs is
@@ -91,13 +93,22 @@ final class QueueDecisions {
                                 .formatted(service.name()));
             }
         }
+        Optional<NamedResult> stored =
+                state.namedResults().values().stream()
+                        .filter(one -> one.shown().stream().anyMatch(version -> version.from().queue().equals(c.name())))
+                        .findFirst();
+        if (stored.isPresent()) {
+            return inUse(c.name(), "result %s counts for its storage; delete that".formatted(stored.get().subject().id()));
+        }
+        var events = new ArrayList<>(NamedResultDecisions.unshared(state, (NamedResult.QUEUE + c.name())::equals).toList());
+        events.add(new Event.QueueDeleted(c.name(), c.by()));
         return openedBy(state, c.name())
                 .map(below ->
                         inUse(
                                 c.name(),
                                 "queue %s inherits its members, and would be open to everyone; set --members or --no-inherit members on that queue first"
                                         .formatted(below)))
-                .orElseGet(() -> Decision.done(new Event.QueueDeleted(c.name(), c.by())));
+                .orElseGet(() -> Decision.done(events, 0));
     }
 
     /// {@return a queue that has no members without the deleted one}

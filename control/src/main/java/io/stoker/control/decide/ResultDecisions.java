@@ -7,17 +7,18 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.ResultEvolver;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.InputAwaited;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.ResultChanged;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.model.result.InputResults;
-import io.stoker.model.result.InputRules;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.PartBuilder;
@@ -183,7 +184,8 @@ final class ResultDecisions {
                         affected.add(((Event.JobEvent) event).jobId());
                 case Event.DependenciesChanged e -> affected.addAll(withTasks(state, e.jobId()));
                 case Event.NodeEvent e when changesDisks(state, e) -> affected.addAll(readers);
-                case ResultChanged e when mayChangeWait(state, e.result()) ->
+                case NamedResultChanged _ -> affected.addAll(readers);
+case ResultChanged e when mayChangeWait(state, e.result()) ->
                         affected.addAll(state.results().readersOf(state, e.result()));
                 default -> {}
             }
@@ -215,9 +217,14 @@ final class ResultDecisions {
                     Event.NodeLost _,
                     Event.NodeRemoved _,
                     Event.NodeSuspended _ ->
-                    state.results().on(event.nodeId()).findAny().isPresent();
+                    state.results().on(event.nodeId()).findAny().isPresent()
+ || state.namedResults().versions().anyMatch(one -> one.places().contains(new Place(event.nodeId(), "")));
             default -> false;
         };
+    }
+
+    private static List<Event> fail(ClusterState state, Job job, String why) {
+        return JobDecisions.end(state, job, JobState.FAILED, Cause.USER_ERROR, CancelSource.OTHER, why).events();
     }
 
     /// {@return what follows for one waiting job from the state of its inputs}
@@ -228,14 +235,16 @@ final class ResultDecisions {
             return List.of();
         }
         JobSpec spec = job.spec();
-        long awaited = 0;
+        Optional<String> refusal = NamedResultDecisions.inputRefusal(state, spec);
+        if (refusal.isPresent()) {
+            return fail(state, job, refusal.get());
+        }
+        long awaited = NamedResultDecisions.awaited(state, spec);
         for (long id : spec.dependencies().isNone() ? spec.inputs() : List.<Long>of()) {
             InputResults input = state.results().input(state, spec, id);
             Optional<String> deletion = input.deletion();
             if (deletion.isPresent()) {
-                return JobDecisions.end(
-                                state, job, JobState.FAILED, Cause.USER_ERROR, CancelSource.OTHER, deletion.get())
-                        .events();
+                return fail(state, job, deletion.get());
             }
             if (awaited == 0) {
                 awaited = input.awaited(node -> ResultEvolver.isUp(state, node)).orElse(0L);

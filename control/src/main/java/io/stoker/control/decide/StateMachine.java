@@ -64,7 +64,7 @@ public final class StateMachine {
                     command instanceof Command.CommitPlan plan
                             ? withEnds(at, plan, withReplacements(at, plan, place(at, plan)))
                             : decide(at, command);
-            decision = withInputs(at, withNodeTests(at, decision));
+            decision = withInputs(at, withVersions(at, withNodeTests(at, decision)));
         } catch (RuntimeException bug) {
             throw new Invariant.CommandFailure(bug);
         }
@@ -165,9 +165,24 @@ public final class StateMachine {
                 decision.refused());
     }
 
+    /// Begins a version for each job with the key `result` that has completed.
+    private Decision withVersions(long at, Decision decision) {
+        List<Event> all = decision.events();
+        for (Event event : decision.events()) {
+            if (event instanceof Event.JobFinished e
+                    && NamedResultDecisions.ofFinished(state, e.jobId(), at).orElse(null) instanceof Event saved) {
+                all = new ArrayList<>(all);
+                add(at, List.of(saved), all);
+            }
+        }
+        return all == decision.events()
+                ? decision
+                : new Decision(all, decision.rejection(), decision.subject(), decision.replayed(), decision.refused());
+    }
+
     /// Lets jobs wait for inputs, or go on. A job that fails for a deleted one may release others.
     private Decision withInputs(long at, Decision decision) {
-        if (!state.results().mayDelayReaders()) {
+        if (!state.results().mayDelayReaders(state)) {
             return decision;
         }
         var all = new ArrayList<>(decision.events());

@@ -15,6 +15,7 @@ import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.model.reservation.ReservationSpec;
 import io.stoker.model.reservation.ReservationSpecBuilder;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.Optional;
 record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
 
     Decision decide() {
-        Optional<String> obstacle = unfinishedJobs().or(this::soleMembership);
+        Optional<String> obstacle = unfinishedJobs().or(this::soleMembership).or(this::namedResult);
         if (obstacle.isPresent()) {
             return Decision.refused(new Rejection.UpdateRefused(obstacle.get()));
         }
@@ -58,7 +59,8 @@ record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
         state.users().values().stream()
                 .filter(guest -> owns(guest.name()) && !guest.name().equals(command.name()))
                 .forEach(guest -> events.add(deleted(guest.name())));
-        events.add(deleted(command.name()));
+        NamedResultDecisions.unshared(state, one -> !one.startsWith(NamedResult.QUEUE) && owns(one)).forEach(events::add);
+events.add(deleted(command.name()));
         return Decision.done(events, 0);
     }
 
@@ -95,6 +97,14 @@ record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
                                         Plural.of(
                                                 users.stream().filter(user::equals).count(), "job"),
                                         command.name()));
+    }
+
+    /// Colleagues may rely on it, and the next user of that name must not get it.
+    private Optional<String> namedResult() {
+        return state.namedResults().values().stream()
+                .filter(one -> owns(one.owner()) && !one.shown().isEmpty())
+                .findFirst()
+                .map(one -> "%s has the result %s; run `stoker result delete %2$s`".formatted(one.owner(), one.subject().id()));
     }
 
     /// A queue without members is open to everybody.

@@ -10,6 +10,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.FailingNodesChanged;
 import io.stoker.model.event.InputAwaited;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
@@ -372,6 +373,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobReleased _,
                     Event.JobResumed _,
                     InputAwaited _,
+ NamedResultChanged _,
                     Event.PriorityChanged _,
                     Event.TimeLimitChanged _,
                     Event.QueueOfJobChanged _,

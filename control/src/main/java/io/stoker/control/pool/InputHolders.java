@@ -4,10 +4,11 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.ResultEvolver;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.result.InputResults;
-import io.stoker.model.result.InputRules;
+import io.stoker.model.result.NamedInputs;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.Place;
 import java.util.List;
@@ -40,7 +41,8 @@ final class InputHolders {
     /// {@return whether a job has yet to read from this node}
     boolean keeps(PoolStep step, String node) {
         return steps.contains(step)
-                && state.nodeId(node).flatMap(id -> state.results().on(id).findAny()).isPresent()
+                && (!state.namedResults().isEmpty()
+ || state.nodeId(node).flatMap(id -> state.results().on(id).findAny()).isPresent())
                 && readers().containsKey(node);
     }
 
@@ -89,21 +91,26 @@ final class InputHolders {
                 if (missing && !input.required()) {
                     continue;
                 }
-                Optional<String> holder = holder(part, missing);
+                Optional<String> holder = holder(part.places(), missing);
                 if (missing && holder.isEmpty()) {
                     return List.of();
                 }
                 holder.ifPresent(nodes::add);
             }
         }
+        for (InputRules.Named input : InputRules.of(reader).named()) {
+            NamedInputs.find(input, reader, state.namedResults()::named)
+                    .flatMap(one -> holder(one.places(), !one.isReadable(id -> ResultEvolver.isUp(state, id))))
+                    .ifPresent(nodes::add);
+        }
         return List.copyOf(nodes);
     }
 
-    private Optional<String> holder(Part part, boolean missing) {
-        if (!part.places().stream().allMatch(Place::isNodeDisk)) {
+    private Optional<String> holder(List<Place> places, boolean missing) {
+ if (!places.stream().allMatch(Place::isNodeDisk)) {
             return Optional.empty();
         }
-        return part.places().stream()
+        return places.stream()
                 .filter(place -> missing || ResultEvolver.isUp(state, place.nodeId()))
                 .flatMap(place -> Optional.ofNullable(state.knownNode(place.nodeId())).stream())
                 .filter(node -> steps.stream().anyMatch(step -> provides(step, node)))

@@ -110,6 +110,7 @@ public final class ClusterState {
 
     final UserIdTable userIds = new UserIdTable();
     final ResultTable results = new ResultTable();
+    final NamedResultTable namedResults = new NamedResultTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -138,7 +139,8 @@ public final class ClusterState {
                     notifications,
                     deferredDrains,
                     userIds,
-                    results);
+ results,
+ namedResults);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel;
@@ -511,7 +513,11 @@ public final class ClusterState {
         return results;
     }
 
-    public SecretTable secrets() {
+    public NamedResultTable namedResults() {
+ return namedResults;
+ }
+
+ public SecretTable secrets() {
         return secrets;
     }
 

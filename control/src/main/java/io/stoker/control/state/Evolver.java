@@ -5,6 +5,7 @@ import io.stoker.model.event.DecommissionEvent;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.IssuerUserEvent;
 import io.stoker.model.event.JobNumbersSkipped;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
@@ -70,7 +71,8 @@ public final class Evolver {
             case UserEvent e -> state.users.evolve(state, e.user());
             case Event.UsageChanged e -> state.tokenUsage.evolve(state, e);
             case ResultChanged e -> ResultEvolver.changed(state, e.result());
-            case SecretEvent e -> state.secrets.evolve(state, e);
+            case NamedResultChanged e -> state.namedResults.changed(state, e.result());
+case SecretEvent e -> state.secrets.evolve(state, e);
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);
             case PriceEvent.RateSet e -> state.rates.evolve(state, e);

@@ -2,15 +2,17 @@ package io.stoker.control.state;
 
 import io.stoker.control.bounds.Limits;
 import io.stoker.model.DependencyRules;
+import io.stoker.model.InputRules;
+import io.stoker.model.InputRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.event.Event;
 import io.stoker.model.feature.JobInputs;
+import io.stoker.model.image.AssumedResult;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.node.NodeState;
-import io.stoker.model.result.InputRules;
-import io.stoker.model.result.InputRulesBuilder;
 import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedInputs;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.Place;
 import java.util.ArrayList;
@@ -119,7 +121,9 @@ public final class ResultEvolver {
     }
 
     /// {@return a new job, which remembers what its dependencies mean for its inputs}
-    static JobSpec submitted(ClusterState state, JobSpec job) {
+    static JobSpec submitted(ClusterState state, JobSpec asked) {
+        // The run of a schedule gets the versions that are the newest now.
+        JobSpec job = InputRules.of(asked).named().isEmpty() ? asked : NamedInputs.fixed(asked, state.namedResults::named);
         return !job.inputs().isEmpty() && keepsResults(state, job) ? InputRules.bound(job) : job;
     }
 
@@ -163,7 +167,7 @@ public final class ResultEvolver {
         state.jobs.forEach(job -> {
             if (JobInputs.hasOutputs(job.spec)) {
                 JobResult result =
-                        JobResult.assumed(job.image(List.of()), id -> placeOf(state, id))
+                        AssumedResult.of(job.image(List.of()), id -> placeOf(state, id))
                                 .withParts(part -> Optional.of(part).filter(_ -> exists(state, part)));
                 if (result.hasFiles()) {
                     state.results.store(state, result);

@@ -1,10 +1,10 @@
 package io.stoker.control.state;
 
 import io.stoker.model.ArrayRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.node.NodeState;
 import io.stoker.model.result.InputResults;
-import io.stoker.model.result.InputRules;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.LeavingNodes;
 import io.stoker.model.result.Place;
@@ -70,7 +70,7 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
 
     /// {@return a job whose result has a part only on this node, which still answers}
     public Optional<Long> onlyOn(ClusterState state, Node node) {
-        if (node.state == NodeState.LOST || !byNode.containsKey(node.id)) {
+        if (node.state == NodeState.LOST || !byNode.containsKey(node.id) && state.namedResults.isEmpty()) {
             return Optional.empty();
         }
         Set<String> leaving = LeavingNodes.of(state.pools.values(), state.decommissions.values());
@@ -81,7 +81,11 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
         return on(node.id)
                 .filter(result -> result.parts().anyMatch(part -> part.dependsOn(node.id, stays)))
                 .map(JobResult::jobId)
-                .findFirst();
+                .findFirst()
+                .or(() -> state.namedResults.versions()
+                        .filter(version -> version.dependsOn(node.id, stays))
+                        .map(version -> version.from().jobId())
+                        .findFirst());
     }
 
     private Stream<JobResult> records(Collection<Long> jobs) {
@@ -123,12 +127,13 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
     }
 
     /// {@return whether a command can have consequences for a job's inputs}
-    public boolean mayDelayReaders() {
-        return !readers.isEmpty() && !isEmpty();
+    public boolean mayDelayReaders(ClusterState state) {
+ return !readers.isEmpty() && !(isEmpty() && state.namedResults.isEmpty());
     }
 
     void refreshReader(Job job) {
-        if (!job.state.terminal() && !job.spec.inputs().isEmpty() ) {
+        boolean reads = !job.spec.inputs().isEmpty() || !InputRules.of(job.spec).named().isEmpty();
+        if (!job.state.terminal() && reads) {
             readers.add(job.id);
         } else if (!readers.isEmpty()) {
             readers.remove(job.id);

@@ -64,6 +64,7 @@ public sealed interface Command
                 UserCommand,
                 SecretCommand,
                 ResultCommand,
+                NamedResultCommand,
                 PriceCommand,
                 RightSizeCommand,
                 UseCommand,

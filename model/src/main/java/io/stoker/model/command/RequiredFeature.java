@@ -1,5 +1,6 @@
 package io.stoker.model.command;
 
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.checkpoint.SaveReason;
@@ -8,7 +9,6 @@ import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.policy.PolicySettings;
 import io.stoker.model.pool.PoolSettings;
 import io.stoker.model.queue.QueueSettings;
-import io.stoker.model.result.InputRules;
 import java.util.List;
 
 /// The newest feature that a command uses. What every served level has counts as `BASE`.
@@ -53,7 +53,13 @@ public final class RequiredFeature {
                     ClusterFeature.FAILED_JOBS_RESUME;
             case ServiceCommand.PutService c when c.spec().route().options().repeatsAll() ->
                     ClusterFeature.NAMED_ROUTE_RETRIES;
-            case ResultCommand.AcceptPartial _,
+            case NamedResultCommand.AddCopy _,
+ NamedResultCommand.DeleteResult _,
+ NamedResultCommand.DropCopy _,
+ NamedResultCommand.ReportCopyProblem _,
+ NamedResultCommand.SaveResult _,
+ NamedResultCommand.ShareResult _,
+ ResultCommand.AcceptPartial _,
                     ResultCommand.AddPlace _,
                     ResultCommand.AwaitInput _,
                     ResultCommand.DropPlace _,
@@ -169,7 +175,7 @@ public final class RequiredFeature {
             if (!job.privateVariables().isEmpty()) {
                 return ClusterFeature.PRIVATE_VARIABLES;
             }
-            if (InputRules.of(job).none()) {
+            if (InputRules.of(job).none() || job.results().usesNames()) {
                 return ClusterFeature.SEALED_RESULTS;
             }
             if (job.setupKey().isPresent()) {

@@ -54,6 +54,7 @@ public sealed interface Event
                 UserEvent,
                 SecretEvent,
                 ResultChanged,
+                NamedResultChanged,
                 DecommissionEvent,
                 TopologyEvent,
                 PoolEvent,

@@ -37,7 +37,8 @@ public enum Capability {
     SETUP("setup", ClusterFeature.SETUP_COMMANDS, false),
     SETUP_KEY("setupKey", ClusterFeature.SETUP_KEYS, false),
     FRAMEWORK("checkpoint.framework", ClusterFeature.FRAMEWORK_CHECKPOINTS, false),
-    BATCH("stoker batch", ClusterFeature.BATCH_INFERENCE, false);
+    BATCH("stoker batch", ClusterFeature.BATCH_INFERENCE, false),
+    NAMED_RESULTS("named results", ClusterFeature.SEALED_RESULTS, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [ClusterFeature#NODE_CAPABILITIES] on.

@@ -2,6 +2,7 @@ package io.stoker.model.result;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,18 +4,13 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
-import io.stoker.model.feature.JobInputs;
 import io.stoker.model.identity.Resource;
 import io.stoker.model.identity.Subject;
-import io.stoker.model.image.AttemptImage;
-import io.stoker.model.image.JobImage;
-import io.stoker.model.image.WorkerImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /// The results of one job or task. A job that has written no file has none, and the record outlives
@@ -48,30 +43,6 @@ public record JobResult(
                 job.user(),
                 submittedAt,
                 List.of(new RunResult(1, 1, RunResult.Outcome.OPEN, List.of())));
-    }
-
-    /// {@return the record of a job whose files nobody has reported, as in release 0.5.0} Each node
-    /// on which it ran may have some.
-    public static JobResult assumed(JobImage job, IntFunction<Place> placeOfNode) {
-        JobResult result = empty(job.id(), job.spec(), job.submittedAt());
-        if (!JobInputs.hasOutputs(job.spec())) {
-            return result;
-        }
-        for (AttemptImage attempt : job.attempts()) {
-            // Readers of 0.5.0 got the last attempt alone, so a lost earlier node delays nobody.
-            List<Part.Id> earlier = result.current().parts().stream().map(Part::id).toList();
-            for (WorkerImage worker : attempt.workers()) {
-                if (worker.startedAt() != 0) {
-                    result =
-                            result.withFiles(
-                                    attempt.number(),
-                                    placeOfNode.apply(worker.allocation().nodeId()),
-                                    attempt.roster().rankOf(worker.allocation().rank()),
-                                    earlier);
-                }
-            }
-        }
-        return job.state().terminal() ? result.ended(job.state()) : result;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.node.NodeLease;
-import io.stoker.model.result.ResultStart;
 import java.util.List;
 
 /// What the leader tells a node to do. Orders may arrive twice; the epoch makes them safe to

@@ -29,16 +29,16 @@ import java.util.stream.StreamSupport;
 public final class ArchiveWriter {
     public static final int MAX_ENTRIES = 500_000;
     static final int MAX_DEPTH = 100;
-    static final int END = 0;
-    static final int FOLDER = 1;
-    static final int FILE = 2;
-    static final int LINK = 3;
+    public static final int END = 0;
+    public static final int FOLDER = 1;
+    public static final int FILE = 2;
+    public static final int LINK = 3;
 
     /// Before an entry of a result: `time:8 | sparse:1`, with its time of change in nanoseconds.
-    static final int DETAILS = 4;
+    public static final int DETAILS = 4;
 
     /// A further name of a result's file; it adds the path of the first.
-    static final int HARD_LINK = 5;
+    public static final int HARD_LINK = 5;
 
     private final DataOutputStream out;
     private final FileRights rights;

@@ -105,7 +105,7 @@ public sealed interface LimitReached extends PendingReason.Further {
     enum Kind {
         MEMORY("QueueMemoryLimit", "MiB of memory"),
         NETWORK("QueueNetworkLimit", "Mbit/s of network"),
-        STORAGE("QueueStorageLimit", "MiB of scratch space and checkpoints");
+        STORAGE("QueueStorageLimit", "MiB of scratch space, checkpoints and named results");
 
         private final String code;
         private final String words;

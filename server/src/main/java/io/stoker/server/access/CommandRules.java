@@ -8,6 +8,7 @@ import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
 import io.stoker.model.command.IssuerUserCommand;
+import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.NodeTestCommand;
 import io.stoker.model.command.PodCommand;
 import io.stoker.model.command.PoolCommand;
@@ -74,6 +75,7 @@ final class CommandRules {
             case Command.SetDependencies c -> job(who, c.jobId());
             case Command.AskCheckpoint c -> job(who, c.jobId());
             case ResultCommand.AcceptPartial c -> job(who, c.jobId());
+ case NamedResultCommand c -> namedResult(who, c);
             case Command.PutSchedule c -> {
                 schedule(who, c.schedule().name());
                 if (!onlyPauses(c.schedule())) {
@@ -224,6 +226,28 @@ final class CommandRules {
         c.queue().ifPresent(queue -> requireQueue(who, queue));
         if (c.limitMillis().isPresent() && new OperatorDecisions(views).raisesLimit(c)) {
             require(who, AccessRole.OPERATOR, "raise a time limit");
+        }
+    }
+
+    /// Saving and sharing open files, so operators may only delete. A job may save its own.
+    private void namedResult(Identity who, NamedResultCommand command) {
+        require(who, AccessRole.SUBMITTER, "change results");
+        Guests.refuse(who, "a named result");
+        boolean owns = command.name().owner().equals(who.user());
+        boolean allowed =
+                switch (command) {
+                    case NamedResultCommand.SaveResult c ->
+                            owns && views.anyJob(c.from().jobId()).filter(who::changes).filter(who::owns).isPresent();
+                    case NamedResultCommand.ShareResult _ -> owns && who.jobId() == 0;
+                    case NamedResultCommand.DeleteResult _ ->
+                            owns && who.jobId() == 0 || who.everywhere() && who.role().includes(AccessRole.OPERATOR);
+                    case NamedResultCommand.AddCopy _, NamedResultCommand.DropCopy _, NamedResultCommand.ReportCopyProblem _ ->
+                            throw internal();
+                };
+        if (!allowed && !who.unlimited()) {
+            throw new NotAllowedException(
+                    "only %s may change the result %s, and a job may only save its own files"
+                            .formatted(command.name().owner(), command.name().id()));
         }
     }
 

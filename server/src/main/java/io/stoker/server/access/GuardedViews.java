@@ -13,6 +13,7 @@ import io.stoker.model.event.DecommissionEvent;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.IssuerUserEvent;
 import io.stoker.model.event.JobNumbersSkipped;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
@@ -37,6 +38,7 @@ import io.stoker.model.queue.InheritedSetting;
 import io.stoker.model.queue.QueueAdmission;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.service.Service;
 import io.stoker.scheduler.CycleReport;
@@ -152,6 +154,7 @@ final class GuardedViews implements Views {
             case AccessEvent _,
                     Event.UsageChanged _,
                     ResultChanged _,
+ NamedResultChanged _,
                     IssuerUserEvent _,
                     UserEvent _,
                     SecretEvent _ ->
@@ -298,8 +301,8 @@ final class GuardedViews implements Views {
 
     @Override
     public <T extends Resource> Optional<T> resource(String kind, Object id, Class<T> type) {
-        if (kind.equals(JobResult.KIND)) {
-            // There are too many to list, and a job's own route has checked who may see it.
+        if (kind.equals(JobResult.KIND) || kind.equals(NamedResult.KIND)) {
+            // There are too many to list, and their routes check who may see one.
             return all.resource(kind, id, type);
         }
         return resources(kind, type).stream()

@@ -8,6 +8,7 @@ import io.stoker.model.event.FailingNodesChanged;
 import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.IssuerUserEvent;
 import io.stoker.model.event.JobNumbersSkipped;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PoolEvent;
@@ -77,6 +78,7 @@ final class PrivateEvents {
                     AccessEvent.SigningKeySet _,
                     Event.UsageChanged _,
                     ResultChanged _,
+ NamedResultChanged _,
                     IssuerUserEvent.IssuerUserLinked _,
                     IssuerUserEvent.IssuerUserUnlinked _,
                     UserEvent.UserGroupsChanged _,

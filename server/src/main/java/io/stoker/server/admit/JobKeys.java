@@ -5,6 +5,7 @@ import io.stoker.model.ArrayRules;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.FailureRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
@@ -34,7 +35,7 @@ import io.stoker.model.gang.WorkerSplit;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.node.NodeSelector;
-import io.stoker.model.result.InputRules;
+import io.stoker.model.result.NamedInputs;
 import io.stoker.server.http.Json;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -192,7 +193,8 @@ final class JobKeys {
                                 .flag("append", job.output().append()))
                 .put("outputs", job.results().promised())
                 .seconds("keepOutputs", job.results().keepMillis())
-                .put("inputs", InputRules.of(job).none() ? "none" : "")
+                .put("inputs", InputRules.of(job).none() ? "none" : NamedInputs.texts(job))
+.put("result", job.results().name())
                 .seconds("keepLogs", job.logs().keepMillis())
                 .put("progressPattern", job.logs().progressPattern());
     }

@@ -3,6 +3,7 @@ package io.stoker.server.agents;
 import io.stoker.model.JobSpec;
 import io.stoker.model.image.JobImage;
 import io.stoker.protocol.proto.EndedJob;
+import io.stoker.server.result.ResultViews;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ final class Unneeded {
     /// {@return those of these jobs that have ended, and whose outputs neither a job reads that has
     /// not, nor the next run of a schedule}
     static List<EndedJob> among(List<Long> jobs, Views views) {
-        Set<Long> read = new HashSet<>();
+        Set<Long> read = new HashSet<>(new ResultViews(views).beingSaved());
         for (JobImage job : views.jobs()) {
             if (!job.state().terminal()) {
                 addUsed(job.spec(), read);

@@ -8,6 +8,7 @@ import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
 import io.stoker.model.command.IssuerUserCommand;
+import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RightSizeCommand;
@@ -22,6 +23,7 @@ import io.stoker.model.identity.Subject;
 import io.stoker.model.node.Decommission;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.power.PowerBudget;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.service.Service;
 import io.stoker.server.port.ResourceLocks;
 import io.stoker.server.view.Views;
@@ -59,7 +61,9 @@ public final class ChangedResource {
                     case PoolCommand.PutPool c -> Subject.of(Pool.KIND, c.name());
                     case PoolCommand.DeletePool c -> Subject.of(Pool.KIND, c.name());
                     case PriceCommand.SetRate c -> Subject.of(RateImage.KIND, c.name());
-                    case SecretCommand.PutSecret c -> c.secret().subject();
+                    case NamedResultCommand.SaveResult _, NamedResultCommand.ShareResult _, NamedResultCommand.DeleteResult _ ->
+ Subject.of(NamedResult.KIND, ((NamedResultCommand) command).name().id());
+ case SecretCommand.PutSecret c -> c.secret().subject();
                     case SecretCommand.DeleteSecret c ->
                             Subject.of(UserSecret.KIND, UserSecret.id(c.owner(), c.name()));
                     case UserCommand.SetUserDisabled c -> Subject.of(User.KIND, c.name());

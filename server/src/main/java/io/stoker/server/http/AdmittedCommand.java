@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.control.Outcome;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.access.UserSecret;
@@ -12,6 +13,8 @@ import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.feature.ShellTexts;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.result.NamedInputs;
+import io.stoker.model.result.NamedResult;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.secret.PrivateNames;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
@@ -47,6 +51,7 @@ public final class AdmittedCommand {
                     AdmittedCommand::variables,
                     AdmittedCommand::queues,
                     AdmittedCommand::oldDependencies,
+ AdmittedCommand::namedInputs,
                     AdmittedCommand::privateVariables);
     private static final int MAX_WARNINGS = 20;
 
@@ -56,6 +61,7 @@ public final class AdmittedCommand {
     private final Controller controller;
     private final LongFunction<Command> commandAt;
     private final boolean service;
+ private final boolean schedule;
     private final boolean sbatch;
     private final PrivateVariables earlier;
 
@@ -76,7 +82,8 @@ public final class AdmittedCommand {
         this.commandAt = commandAt;
         Command command = commandAt.apply(controller.now());
         this.service = command instanceof ServiceCommand;
-        this.sbatch = sbatch;
+        this.schedule = command instanceof Command.PutSchedule;
+this.sbatch = sbatch;
         this.earlier =
                 command instanceof ServiceCommand.PutService put
                         ? controller
@@ -308,6 +315,14 @@ public final class AdmittedCommand {
     private JobSpec oldDependencies(JobSpec job) {
         return job.withDependencies(
                 OldDependencies.resolve(job.dependencies(), controller.views(), controller.now()));
+    }
+
+    /// Fixes the versions, except for a schedule, whose runs each get the newest.
+    private JobSpec namedInputs(JobSpec job) {
+        Function<String, Optional<NamedResult>> results =
+                id -> controller.views().resource(NamedResult.KIND, id, NamedResult.class);
+        InputRules.of(job).named().forEach(input -> refuse(NamedInputs.refusal(input, job, results)));
+        return schedule ? job : NamedInputs.fixed(job, results);
     }
 
     /// The last check, since the others read the environment.

@@ -1,11 +1,11 @@
 package io.stoker.server.metrics;
 
+import io.stoker.model.InputRules;
 import io.stoker.model.JobState;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.WorkerImage;
-import io.stoker.model.result.InputRules;
 import io.stoker.server.view.Views;
 import io.stoker.server.wait.ChangedJobs;
 import java.util.ArrayList;

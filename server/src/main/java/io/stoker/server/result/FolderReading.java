@@ -1,16 +1,18 @@
 package io.stoker.server.result;
 
+import io.stoker.model.VersionName;
 import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.image.JobImage;
+import io.stoker.model.result.Version;
 import io.stoker.protocol.files.FolderEntry;
 import io.stoker.protocol.files.FrameOutput;
-import io.stoker.protocol.files.ResultArchive;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.MergedResult;
+import io.stoker.protocol.result.ResultArchive;
 import io.stoker.protocol.result.ResultException;
 import io.stoker.protocol.result.ResultSource;
 import io.stoker.server.port.Controller;
@@ -18,8 +20,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/// Sends a user files that are whole or not there, such as a checkpoint: an archive as `DATA`, and
-/// then `EXIT` with notes.
+/// Sends a user files that are whole or not there, a checkpoint or a named result: an archive as
+/// `DATA`, and then `EXIT` with notes.
 ///
 /// @param path of the file or folder that is sent; empty for all
 /// @param exact as in [ResultArchive]
@@ -36,6 +38,21 @@ public record FolderReading(Controller controller, String path, boolean exact) {
             send(MergedResult.checkpoint(layers), sources, frames);
         } catch (ResultException failed) {
             throw new IOException("its checkpoint cannot be read: " + failed.getMessage(), failed);
+        }
+    }
+
+    /// @param name with its owner
+    public void sendVersion(VersionName name, Version version, Frames frames) throws IOException {
+        try (var sources = new PartSources(controller)) {
+            var copies = new VersionCopies(sources, new ResultViews(controller.views()), name, version);
+            try {
+                send(copies.merged(), copies, frames);
+            } catch (ResultException failed) {
+                boolean ofCopy = failed.kind() == ResultException.Kind.DAMAGED || failed.kind() == ResultException.Kind.GONE;
+                throw ofCopy && copies.repair()
+                        ? new IOException(failed.getMessage() + "; it has another copy, so try again", failed)
+                        : failed;
+            }
         }
     }
 

@@ -41,6 +41,7 @@ final class PartSources implements ResultSource, AutoCloseable {
     private final Map<List<Object>, Known> known = new HashMap<>();
     private final Map<List<Object>, Place> chosen = new HashMap<>();
     private final Map<ResultFolder, Integer> workers = new HashMap<>();
+    private final Map<ResultFolder, ResultSource> versions = new HashMap<>();
     private final SequencedMap<Integer, Exchange> tunnels = new LinkedHashMap<>();
     private final Optional<StoredParts> store;
 
@@ -70,6 +71,11 @@ final class PartSources implements ResultSource, AutoCloseable {
         return ResultLayer.newBuilder().setFolder(folder).build();
     }
 
+    /// Lets a version of a named result be read too.
+    void add(ResultFolder folder, ResultSource version) {
+        versions.put(folder, version);
+    }
+
     private static List<Object> key(ResultFolder folder) {
         return List.of(folder.getJobId(), ResultViews.idOf(folder));
     }
@@ -91,6 +97,9 @@ final class PartSources implements ResultSource, AutoCloseable {
 
     @Override
     public ResultManifest list(ResultFolder folder, ResultRequest.Listing wanted) throws IOException {
+        if (versions.get(folder) instanceof ResultSource version) {
+            return version.list(folder, wanted);
+        }
         if (workers.get(folder) instanceof Integer node) {
             return ask(node, folder.getJobId(), exchange -> exchange.list(folder, wanted));
         }
@@ -144,6 +153,9 @@ final class PartSources implements ResultSource, AutoCloseable {
 
     @Override
     public InputStream read(ResultFolder folder, List<ResultEntry> files) throws IOException {
+        if (versions.get(folder) instanceof ResultSource version) {
+            return version.read(folder, files);
+        }
         if (workers.get(folder) instanceof Integer node) {
             return read(node, folder, files);
         }
@@ -156,7 +168,7 @@ final class PartSources implements ResultSource, AutoCloseable {
     }
 
     /// The tunnel serves another request only if this answer was read to its end.
-    private InputStream read(int node, ResultFolder folder, List<ResultEntry> files) throws IOException {
+    InputStream read(int node, ResultFolder folder, List<ResultEntry> files) throws IOException {
         InputStream answer = ask(node, folder.getJobId(), exchange -> exchange.read(folder, files));
         return new BulkInputStream() {
             private boolean ended;

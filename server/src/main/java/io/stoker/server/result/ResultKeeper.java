@@ -44,6 +44,7 @@ public final class ResultKeeper implements AutoCloseable {
     private final Views views;
     private final ResultViews results;
     private final ResultMover mover;
+    private final VersionKeeper versions;
     private final AutoCloseable subscription;
     private final ScheduledExecutorService timer =
             new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("stoker-results").factory());
@@ -67,7 +68,8 @@ public final class ResultKeeper implements AutoCloseable {
         this.views = controller.views();
         this.results = new ResultViews(views);
         this.mover = new ResultMover(controller, this::resultsOn);
-        this.subscription = views.subscribe(recorded -> hear(recorded.event()));
+        this.versions = new VersionKeeper(controller);
+this.subscription = views.subscribe(recorded -> hear(recorded.event()));
         Periodic.schedule(timer, this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -81,6 +83,9 @@ public final class ResultKeeper implements AutoCloseable {
     }
 
     private void hear(Event event) {
+        if (event instanceof Event.NodeJoined || event instanceof Event.NodeReturned || event instanceof Event.NodeCleared) {
+            versions.recheck(((Event.NodeEvent) event).nodeId());
+        }
         if (event instanceof Event.NodeEvent e && byNode.containsKey(e.nodeId())) {
             changedNodes.add(e.nodeId());
         }
@@ -105,6 +110,7 @@ public final class ResultKeeper implements AutoCloseable {
         take(changedNodes).forEach(node -> changed.addAll(byNode.getOrDefault(node, Set.of())));
         take(changed).stream().sorted().forEach(id -> results.record(id).ifPresent(this::assign));
         mover.look();
+        versions.look();
     }
 
     private static <T> List<T> take(Set<T> set) {

@@ -9,6 +9,7 @@ import io.stoker.model.node.Decommission;
 import io.stoker.model.node.NodeState;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.LeavingNodes;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.Place;
 import io.stoker.protocol.files.ArchiveReader;
@@ -103,7 +104,8 @@ final class ResultMover {
                     problems.add("job %d: %s".formatted(result.jobId(), ArchiveReader.describe(failed)));
                 }
             }
-            if (problems.isEmpty()) {
+            problems.addAll(stuckVersions(node.id()));
+if (problems.isEmpty()) {
                 stuck.remove(name);
                 return;
             }
@@ -116,6 +118,17 @@ final class ResultMover {
         } finally {
             moving.remove(node.id());
         }
+    }
+
+    /// [VersionKeeper] copies named results, and records why it cannot.
+    private List<String> stuckVersions(int nodeId) {
+        Set<String> leaving = leaving();
+        IntPredicate stays = id -> results.isUp(id) && !leaving.contains(results.name(new Place(id, "")));
+        return views.resources(NamedResult.KIND, NamedResult.class).stream()
+                .flatMap(result -> result.versions().stream()
+                        .filter(one -> one.dependsOn(nodeId, stays) && !one.problem().isEmpty())
+                        .map(one -> "%s: %s".formatted(result.nameOf(one.number()).text(), one.problem())))
+                .toList();
     }
 
     private void move(JobResult result, NodeImage node, PartCopies copies) throws IOException {

@@ -1,14 +1,18 @@
 package io.stoker.server.result;
 
+import io.stoker.model.InputRules;
+import io.stoker.model.JobSpec;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.result.InputResults;
 import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedInputs;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.Place;
 import io.stoker.model.result.RunResult;
+import io.stoker.model.result.Version;
 import io.stoker.model.worker.WorkerState;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultLayer;
@@ -81,14 +85,23 @@ public final class ResultRelay {
     private ResultPlan answer(ResultRequest request, Asker asker, PartSources sources) throws IOException {
         switch (request.getRequestCase()) {
             case INPUT -> {
-                return input(asker, request.getInput().getJobId(), sources);
+                return request.getInput().getKey().isEmpty()
+                        ? input(asker, request.getInput().getJobId(), sources)
+                        : namedInput(asker, request.getInput().getKey(), sources);
             }
             case EARLIER -> {
                 return earlier(asker, sources);
             }
             case INHERITED ->
                     report(asker, request.getInherited().getFoldersList().stream().map(ResultViews::idOf).toList(), sources);
-            case LOST -> lost(asker, request.getLost(), sources);
+            case LOST -> {
+                String key = request.getLost().getInput().getKey();
+                if (key.isEmpty()) {
+                    lost(asker, request.getLost(), sources);
+                } else if (!copiesOf(asker, key, sources).repair()) {
+                    throw new ResultException(ResultException.Kind.DAMAGED, request.getLost().getWhy());
+                }
+            }
             case AWAIT -> await(asker, request.getAwait().getWhy(), sources);
             default -> throw new IOException("the leader does not know the request");
         }
@@ -124,6 +137,29 @@ public final class ResultRelay {
             }
         }
         return plan.build();
+    }
+
+    private VersionCopies copiesOf(Asker asker, String key, PartSources sources) throws IOException {
+        JobSpec job = asker.job().spec();
+        InputRules.Named input =
+                InputRules.of(job).named().stream()
+                        .filter(one -> one.key().equals(key))
+                        .findAny()
+                        .orElseThrow(() -> new ResultException(ResultException.Kind.REFUSED, "the job has no such input"));
+        Version version =
+                NamedInputs.find(input, job, results::named)
+                        .filter(one -> !one.isFailed())
+                        .orElseThrow(() -> new ResultException(ResultException.Kind.REFUSED, NamedInputs.refusal(input, job, results::named).orElse("it has changed")));
+        if (!version.isReadable(results::isUp)) {
+            String why = "no node that has %s is up".formatted(input.version().text());
+            await(asker, "input: " + why, sources);
+            throw new ResultException(ResultException.Kind.AWAY, why);
+        }
+        return new VersionCopies(sources, results, input.version().of(job.user()), version);
+    }
+
+    private ResultPlan namedInput(Asker asker, String key, PartSources sources) throws IOException {
+        return ResultPlan.newBuilder().addLayers(copiesOf(asker, key, sources).layerFor(asker.disk().nodeId())).build();
     }
 
     private static ResultLayer.Builder layer(JobResult result, Part part, Asker asker, PartSources sources) {

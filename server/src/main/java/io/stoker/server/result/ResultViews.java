@@ -1,26 +1,31 @@
 package io.stoker.server.result;
 
 import io.stoker.model.ArrayRules;
+import io.stoker.model.InputRules;
+import io.stoker.model.InputRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.image.AssumedResult;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.node.NodeState;
 import io.stoker.model.result.InputResults;
-import io.stoker.model.result.InputRules;
-import io.stoker.model.result.InputRulesBuilder;
 import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.Place;
 import io.stoker.model.result.RunResult;
+import io.stoker.model.result.Version;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.result.ResultCodec;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -35,11 +40,25 @@ public record ResultViews(Views views) {
                 .orElseGet(() ->
                         reported
                                 ? JobResult.empty(job.id(), job.spec(), job.submittedAt())
-                                : JobResult.assumed(job, this::placeOf));
+                                : AssumedResult.of(job, this::placeOf));
     }
 
     public Optional<JobResult> record(long jobId) {
         return views.resource(JobResult.KIND, jobId, JobResult.class);
+    }
+
+    /// @param id `OWNER/NAME`
+    public Optional<NamedResult> named(String id) {
+        return views.resource(NamedResult.KIND, id, NamedResult.class);
+    }
+
+    /// {@return the jobs from whose files a version is being made}
+    public Set<Long> beingSaved() {
+        return views.resources(NamedResult.KIND, NamedResult.class).stream()
+                .flatMap(result -> result.versions().stream())
+                .filter(version -> version.state() == Version.State.SAVING)
+                .map(version -> version.from().jobId())
+                .collect(Collectors.toSet());
     }
 
     /// {@return what a job gets as one of its inputs}

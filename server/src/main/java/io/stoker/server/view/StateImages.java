@@ -9,10 +9,13 @@ import io.stoker.model.access.UserId;
 import io.stoker.model.event.AccessEvent;
 import io.stoker.model.event.CheckpointsDiscarded;
 import io.stoker.model.event.Event;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
+import io.stoker.model.event.ResultChanged;
+import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.generator.GeneratorSpec;
 import io.stoker.model.health.DeferredDrain;
@@ -120,7 +123,21 @@ final class StateImages {
         nodeNames.put(node.spec().name(), node.id());
     }
 
-    void touch(Event event, ClusterState state) {
+    /// {@return whether the event belongs into the list of events}
+    boolean take(Event event, ClusterState state) {
+        if (event instanceof ServiceEvent.LoadRecorded
+                || event instanceof Event.TimelineStarted
+                || event instanceof Event.NotificationsRemoved) {
+            return false;
+        }
+        touch(event, state);
+        return !(event instanceof Event.UsageChanged
+                || event instanceof ResultChanged
+                || event instanceof NamedResultChanged
+                || event instanceof UseEvent.UseRecorded);
+    }
+
+    private void touch(Event event, ClusterState state) {
         touchedUsers |=
                 event instanceof Event.QueueEvent
                         || event instanceof PodEvent.JobReshaped
@@ -135,6 +152,10 @@ final class StateImages {
             }
             case Event.QueueEvent e -> touchedQueues.add(e.name());
             case PriceEvent e -> {
+                touchedQueues.addAll(queues.keySet());
+                touchedResources.add(e.subject());
+            }
+            case NamedResultChanged e -> {
                 touchedQueues.addAll(queues.keySet());
                 touchedResources.add(e.subject());
             }

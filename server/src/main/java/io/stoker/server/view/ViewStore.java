@@ -11,9 +11,6 @@ import io.stoker.model.access.User;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.edge.RetryLock;
 import io.stoker.model.event.Event;
-import io.stoker.model.event.ResultChanged;
-import io.stoker.model.event.ServiceEvent;
-import io.stoker.model.event.UseEvent;
 import io.stoker.model.generator.GeneratorSpec;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.Finding;
@@ -108,13 +105,7 @@ public final class ViewStore implements Views {
 
     /// Takes one event. It is shown with the next [#flush], as is what it changed.
     public void publish(long atIndex, long at, Event event, ClusterState state) {
-        if (event instanceof ServiceEvent.LoadRecorded
-                || event instanceof Event.TimelineStarted
-                || event instanceof Event.NotificationsRemoved) {
-            return;
-        }
-        shown.touch(event, state);
-        if (event instanceof Event.UsageChanged || event instanceof ResultChanged || event instanceof UseEvent.UseRecorded) {
+        if (!shown.take(event, state)) {
             return;
         }
         events.add(new Effect.Publish(atIndex, at, event));

@@ -1,6 +1,7 @@
 package io.stoker.server.view;
 
 import io.stoker.model.DependencyRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobState;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.feature.PodJob;
@@ -11,7 +12,7 @@ import io.stoker.model.pending.PendingReason;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
-import io.stoker.model.result.InputRules;
+import io.stoker.model.result.InputWaits;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.Map;
@@ -37,7 +38,7 @@ public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec>
             return PodJob.waitReason(job.spec()).orElseThrow();
         }
         if (InputRules.of(job.spec()).awaited() != 0) {
-            return InputRules.waitReason(job.spec()).orElseThrow();
+            return InputWaits.waitReason(job.spec()).orElseThrow();
         }
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause().isPresent();

@@ -14,6 +14,7 @@ import io.stoker.model.event.DecommissionEvent;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.IssuerUserEvent;
 import io.stoker.model.event.JobNumbersSkipped;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.NodeFaultEvent;
 import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.PowerEvent;
@@ -29,6 +30,7 @@ import io.stoker.model.pool.PoolSpec;
 import io.stoker.model.pool.PoolStatus;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedResult;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
@@ -83,7 +85,8 @@ class EventVisibilityTest {
                     new Event.KeyUsed(new Command.IdempotencyKey("bo/k", 1), 2),
                     new Event.KeyUsed(new Command.IdempotencyKey("bo/schedule", 1), 0),
                     new Event.KeyForgotten("bo/k"),
-                    new ResultChanged(JobResult.empty(1, JobSpec.named("job"), 0)),
+                    new NamedResultChanged(new NamedResult("bo", "model", List.of(), 0, List.of())),
+new ResultChanged(JobResult.empty(1, JobSpec.named("job"), 0)),
                     new Event.QueueDeleted("researchers", "root"),
                     new Event.ScheduleDeleted("nightly", "bo"),
                     new Event.ScheduleRan("nightly", 1, 2, 3),

@@ -57,6 +57,7 @@ final class ApiTour {
             history();
             new ReplacementTour(cluster).run();
             new NodeTestTour(cluster).run();
+            new ResultTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }

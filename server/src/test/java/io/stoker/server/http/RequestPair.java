@@ -2,12 +2,15 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.VersionName;
 import io.stoker.model.access.IssuerUser;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.IssuerUserCommand;
+import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.health.FaultKind;
 import io.stoker.model.health.FaultReport;
+import io.stoker.model.result.Provenance;
 import io.stoker.server.http.TestServer.Got;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +75,10 @@ record RequestPair(List<String> setUp, String first, String second, String read)
                     var fault = new FaultReport(FaultKind.GPU_SLOW, 0, true, "");
                     cluster.ask(at -> new Command.ReportFault(at, Integer.parseInt(id), fault));
                     id = "" + List.copyOf(cluster.controller().views().faults()).getLast().id();
+                }
+                case "result" -> {
+                    var from = new Provenance(1, "train", "default", 0, 1, 1, "", "", false, List.of(), List.of());
+                    cluster.ask(at -> new NamedResultCommand.SaveResult(at, new VersionName("root", name, 0), from));
                 }
                 case "sign-in" ->
                         cluster.ask(at ->

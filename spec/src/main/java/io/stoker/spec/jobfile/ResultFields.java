@@ -1,16 +1,20 @@
 package io.stoker.spec.jobfile;
 
+import io.stoker.model.InputRules;
+import io.stoker.model.InputRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ResultRules;
+import io.stoker.model.VersionName;
 import io.stoker.model.Workload;
-import io.stoker.model.result.InputRules;
-import io.stoker.model.result.InputRulesBuilder;
+import io.stoker.model.feature.JobInputs;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.PathFields;
+import io.stoker.spec.document.Tree;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
-/// Reads `outputs`, `keepOutputs` and `inputs`.
+/// Reads `outputs`, `keepOutputs`, `result` and `inputs`.
 final class ResultFields {
 
     private ResultFields() {}
@@ -21,15 +25,47 @@ final class ResultFields {
         if (!promised.isEmpty() && job.workload() instanceof Workload.Builtin) {
             fields.wrong("outputs", "needs run, found a built-in workload");
         }
+        InputRules inputs = fields.made("inputs", InputRules.DEFAULT, () -> inputs(fields, job));
+        String name = fields.made("result", "", () -> name(fields, job));
         ResultRules rules =
                 fields.made(
-                        "outputs", ResultRules.NONE, () -> new ResultRules(promised, keepMillis));
-        return inputs(fields, rules.equals(ResultRules.NONE) ? job : job.withResults(rules));
+                        "outputs", ResultRules.NONE, () -> new ResultRules(promised, keepMillis, inputs, name));
+        JobSpec read = rules.equals(ResultRules.NONE) ? job : job.withResults(rules);
+        return inputs.none() ? read.withInputs(List.of()) : read;
     }
 
-    private static JobSpec inputs(Fields fields, JobSpec job) {
-        return fields.choice("inputs", Map.of("none", true)).isPresent()
-                ? InputRulesBuilder.builder(InputRules.DEFAULT).none(true).build().applyTo(job.withInputs(List.of()))
-                : job;
+    private static String name(Fields fields, JobSpec job) {
+        Optional<String> name = fields.text("result");
+        if (name.isPresent()) {
+            requireProgram(fields, "result", job);
+            if (fields.has("array") || fields.has("matrix")) {
+                fields.wrong("result", "an array has a result for each task; save one with `stoker result save TASK NAME`");
+            }
+        }
+        return name.map(one -> VersionName.requireName("result", one)).orElse("");
+    }
+
+    private static InputRules inputs(Fields fields, JobSpec job) {
+        InputRulesBuilder rules = InputRulesBuilder.builder(InputRules.DEFAULT);
+        Optional<Tree> value = fields.tree("inputs");
+        if (value.orElse(null) instanceof Tree.Scalar word && word.text().equals("none")) {
+            return rules.none(true).build();
+        }
+        if (value.filter(one -> !(one instanceof Tree.Entries)).isPresent()) {
+            fields.wrong("inputs", "expected none, or a map such as {model: NAME}, found " + value.get().described());
+            return InputRules.DEFAULT;
+        }
+        var named = new ArrayList<InputRules.Named>();
+        fields.textMap("inputs").forEach((key, text) -> named.add(new InputRules.Named(key, VersionName.parse(text))));
+        if (!named.isEmpty()) {
+            requireProgram(fields, "inputs", job);
+        }
+        return rules.named(named).build();
+    }
+
+    private static void requireProgram(Fields fields, String key, JobSpec job) {
+        if (!JobInputs.hasOutputs(job)) {
+            fields.wrong(key, "needs run on a real node, found a built-in or simulated workload");
+        }
     }
 }

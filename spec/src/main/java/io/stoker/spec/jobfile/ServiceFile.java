@@ -139,6 +139,9 @@ public final class ServiceFile {
                         fields.wrong(
                                 key,
                                 "a service starts and replaces its replicas itself; leave it out"));
+        if (fields.has("result")) {
+            fields.wrong("result", "a service never completes; leave it out");
+        }
         if (read.realm() == Realm.REAL && fields.has("workload")) {
             fields.wrong("workload", "expected `run` with a program that listens on $PORT");
         }

@@ -9,9 +9,11 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.VersionName;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.NodePaths;
 import io.stoker.model.text.Plural;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker cp`: fetches a file or folder of a running or ended job.
@@ -46,7 +49,8 @@ public final class CpVerb extends NamedVerb {
                         "stoker cp 12:model.pt .",
                         "stoker cp 12: results   # all of its outputs; of an array, into results/INDEX",
                         "stoker cp 12:plots --rank 3 plots-3",
-                        "stoker cp --checkpoint 12: saved"));
+                        "stoker cp --checkpoint 12: saved",
+ "stoker cp result:model:2 model   # a named result"));
     }
 
     @Override
@@ -54,7 +58,7 @@ public final class CpVerb extends NamedVerb {
         Options.words(
                 spec,
                 "JOB:PATH LOCAL",
-                "A path in the job's outputs, or else in its own working directory; and where to put it.");
+                "A path in the job's outputs, or else in its own working directory; or result:NAME[:VERSION]; and where to put it.");
         Options.text(spec, "N", "Only the folders of this rank, or of a member such as m4.", "--rank");
         Options.text(
                 spec,
@@ -75,6 +79,9 @@ public final class CpVerb extends NamedVerb {
                             .formatted(String.join(" ", words)));
         }
         String[] source = words.getFirst().split(":", 2);
+        if (source[0].equals("result")) {
+            return copyVersion(ResultVerb.parse(source[1]), session.path(words.getLast()), arguments, session);
+        }
         Query query =
                 Query.NONE
                         .with("path", source[1])
@@ -105,6 +112,22 @@ public final class CpVerb extends NamedVerb {
                             : "job %s has written no file to $STOKER_OUTPUT_DIR or its own directory; what it wrote to a `workdir` of the node stays there"
                                     .formatted(source[0]));
         }
+        return report(copied, session);
+    }
+
+    private static int copyVersion(VersionName name, Path local, Arguments arguments, Session session) {
+        for (String option : List.of("--rank", "--attempt", "--partial", "--checkpoint")) {
+            if (arguments.has(option)) {
+                throw CliFailure.usage(option + ": a named result is copied whole; leave it out");
+            }
+        }
+        Jobs.Results results = Servers.client(arguments, session).results();
+        ResultVerb.awaitSaved(results, name, session);
+        Query query = ResultVerb.query(name, session).with("exact", "true");
+        return report(copy(() -> results.files(name.name(), query), name.text(), "", local, true, session), session);
+    }
+
+    private static int report(Copied copied, Session session) {
         session.say(
                 "Copied %s (%s) to %s."
                         .formatted(
@@ -168,8 +191,12 @@ public final class CpVerb extends NamedVerb {
             Path local,
             boolean folder,
             Session session) {
-        try (Frames frames = client.jobs().tunnel(source[0], "files", query)) {
-            Path target = target(local, folder, source[1]);
+        return copy(() -> client.jobs().tunnel(source[0], "files", query), "job " + source[0], source[1], local, folder, session);
+    }
+
+    private static Copied copy(Supplier<Frames> tunnel, String owner, String path, Path local, boolean folder, Session session) {
+        try (Frames frames = tunnel.get()) {
+            Path target = target(local, folder, path);
             ArchiveReader.Totals totals =
                     new ArchiveReader(
                                     new PieceInput(() ->
@@ -181,12 +208,10 @@ public final class CpVerb extends NamedVerb {
             totals.notes().forEach(session::say);
             List<String> missing = ChunkSender.expect(frames, Frames.Type.EXIT).words();
             missing.stream()
-                    .filter(path -> !path.isEmpty())
-                    .forEach(path ->
-                            session.say(
-                                    FolderEntry.deletionIn(path)
+                    .filter(word -> !word.isEmpty())
+.forEach(word -> session.say(FolderEntry.deletionIn(word)
                                             .map(why -> "note: " + why)
-                                            .orElseGet(() -> skipped(path))));
+                                            .orElseGet(() -> skipped(word))));
             return new Copied(
                     totals.files(),
                     totals.bytes(),
@@ -195,7 +220,7 @@ public final class CpVerb extends NamedVerb {
         } catch (IOException failed) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    "job %s: %s".formatted(source[0], ArchiveReader.describe(failed)));
+                    "%s: %s".formatted(owner, ArchiveReader.describe(failed)));
         }
     }
 

@@ -17,7 +17,6 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.edge.NodePaths;
 import io.stoker.spec.document.BeginTimes;
-import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
@@ -84,7 +83,8 @@ public record JobRequest(
                 "Wait for other jobs, such as afterok:12,after:9+5m or singleton.",
                 "-d",
                 "--dependency");
-        Options.text(spec, "none", "Wait for the dependencies without taking their results.", "--inputs");
+        Options.texts(spec, "KEY=RESULT", "A named result to read; or none, to take no results from dependencies.", "--inputs");
+        Options.text(spec, "NAME", "Save its result under this name when it completes.", "--result");
         Options.text(
                 spec,
                 "TASKS",
@@ -427,9 +427,10 @@ public record JobRequest(
         arguments.text("-p").ifPresent(priority -> flags.put("priority", scalar(priority)));
         text(arguments, "-q", flags, "queue");
         text(arguments, "--dependency", flags, "dependencies");
-        text(arguments, "--inputs", flags, "inputs");
+        OptionPairs.inputs(arguments.texts("--inputs")).ifPresent(inputs -> flags.put("inputs", inputs));
+        text(arguments, "--result", flags, "result");
         text(arguments, "--array", flags, "array");
-        pairs(arguments.texts("--matrix"), "--matrix", Map.of())
+        OptionPairs.of(arguments.texts("--matrix"), "--matrix", Map.of())
                 .ifPresent(lists -> flags.put("matrix", matrix(lists)));
         text(arguments, "--setup", flags, "setup");
         texts(arguments, "--setup-key", flags, "setupKey");
@@ -464,10 +465,10 @@ public record JobRequest(
         time(arguments, flags);
         arguments.text("--export").ifPresent(names -> flags.put("env", exported(names, session)));
         variables.addTo(flags, arguments.texts("-e"));
-        pairs(arguments.texts("-e"), "-e", session.environment())
+        OptionPairs.of(arguments.texts("-e"), "-e", session.environment())
                 .ifPresent(environment -> put(flags, "env", environment));
 
-        pairs(arguments.texts("-l"), "-l", Map.of())
+        OptionPairs.of(arguments.texts("-l"), "-l", Map.of())
                 .ifPresent(labels -> flags.put("labels", labels));
         return flags;
     }
@@ -495,7 +496,7 @@ public record JobRequest(
                                 : session.environment());
         if (names.matches("\\w+(,\\w+)*")) {
             // Refuses a name that is not set.
-            pairs(
+            OptionPairs.of(
                     Stream.of(names.split(","))
                             .filter(name -> !name.matches("(?i)ALL|NONE|NIL"))
                             .toList(),
@@ -570,26 +571,6 @@ public record JobRequest(
     private static void text(
             Arguments arguments, String option, Map<String, Json> flags, String key) {
         arguments.text(option).ifPresent(value -> flags.put(key, Json.of(value)));
-    }
-
-    private static java.util.Optional<Json> pairs(
-            List<String> words, String option, Map<String, String> inherited) {
-        Map<String, Json> pairs = new LinkedHashMap<>();
-        for (String word : words) {
-            int equals = word.indexOf('=');
-            String key = equals < 0 ? word : word.substring(0, equals);
-            if (equals < 0 && !inherited.containsKey(word) || key.isEmpty()) {
-                String hint = equals < 0 ? Suggestions.hint(word, inherited.keySet()) : "";
-                throw CliFailure.usage(
-                        "%s: expected NAME=VALUE, found %s%s".formatted(option, word, hint));
-            }
-            String value =
-                    equals < 0 ? inherited.getOrDefault(word, "") : word.substring(equals + 1);
-            pairs.put(key, Json.of(value));
-        }
-        return pairs.isEmpty()
-                ? java.util.Optional.empty()
-                : java.util.Optional.of(new Json.Obj(pairs));
     }
 
     private static Json scalar(String text) {

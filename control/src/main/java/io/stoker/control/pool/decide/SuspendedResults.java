@@ -52,7 +52,11 @@ public final class SuspendedResults {
                                 .anyMatch(part ->
                                         part.dependsOn(node.id(), id -> ResultEvolver.isUp(state, id))))
                 .map(JobResult::jobId)
-                .findFirst();
+                .findFirst()
+                .or(() -> state.namedResults().versions()
+                        .filter(one -> one.dependsOn(node.id(), id -> ResultEvolver.isUp(state, id)))
+                        .map(one -> one.from().jobId())
+                        .findFirst());
     }
 
     private static String message(Pool pool, Node node, long job) {

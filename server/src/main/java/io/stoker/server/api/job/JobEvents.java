@@ -115,6 +115,9 @@ final class JobEvents {
     }
 
     private static EventText awaited(String job, long input) {
+        if (input < 0) {
+            return of("%s waits for a copy of a named result", job);
+        }
         return input == 0
                 ? of("%s can read its inputs again", job)
                 : of("%s waits for a missing part of job %d's result", job, input)

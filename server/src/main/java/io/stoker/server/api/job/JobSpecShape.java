@@ -37,6 +37,7 @@ import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.reason.ReasonText;
+import io.stoker.model.result.NamedInputs;
 import io.stoker.server.http.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -107,7 +108,9 @@ public final class JobSpecShape {
                 SetupCommand.of(spec).orElse(null),
                 spec.setupKey().orElse(null),
                 Matrix.of(spec).map(Matrix::lists).orElse(Map.of()),
-                List.copyOf(spec.privateVariables().names()));
+                List.copyOf(spec.privateVariables().names()),
+ NamedInputs.texts(spec),
+ Json.orNull(spec.results().name()));
     }
 
     private static JobSpecification.Preemption preemption(JobSpec spec) {

@@ -2,7 +2,6 @@ package io.stoker.server.api.tunnel;
 
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
-import io.stoker.model.image.JobImage;
 import io.stoker.protocol.files.ArchiveExport;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.PieceInput;
@@ -18,18 +17,18 @@ final class FileDownload {
 
     /// A first tunnel finds out what the path is. The body has its own, because it may never be
     /// written, as after `HEAD`.
-    static Reply reply(JobImage job, String path, Supplier<Duplex> tunnel) throws IOException {
+    static Reply reply(String wholeName, long modifiedAt, String path, Supplier<Duplex> tunnel) throws IOException {
         boolean folder;
         try (Frames frames = Frames.over(tunnel.get())) {
             folder = export(frames).isFolder();
         }
         String last = path.substring(path.lastIndexOf('/') + 1);
-        String name = last.isEmpty() ? "job-" + job.id() + "-outputs" : last;
+        String name = last.isEmpty() ? wholeName : last;
         return Reply.attachment(
                 folder ? name + ".zip" : name,
                 out -> {
                     try (Frames frames = Frames.over(tunnel.get())) {
-                        export(frames).writeTo(out, Math.max(job.submittedAt(), job.finishedAt()));
+                        export(frames).writeTo(out, modifiedAt);
                     } catch (ProblemException refused) {
                         throw new IOException(refused);
                     }

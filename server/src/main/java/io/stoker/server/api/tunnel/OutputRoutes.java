@@ -139,7 +139,7 @@ final class OutputRoutes {
     }
 
     /// {@return the path of a request, as a result has it}
-    private static String path(Request request) {
+    static String path(Request request) {
         return Stream.of(request.query().value("path").orElse("").split("/"))
                 .filter(name -> !name.isEmpty() && !name.equals("."))
                 .collect(Collectors.joining("/"));
@@ -225,9 +225,11 @@ final class OutputRoutes {
     }
 
     private Reply download(Request request) {
+        JobImage job = JobNumbers.job(request, controller.views());
         try {
             return FileDownload.reply(
-                    JobNumbers.job(request, controller.views()),
+                    "job-" + job.id() + "-outputs",
+                    Math.max(job.submittedAt(), job.finishedAt()),
                     request.query().value("path").orElse(""),
                     () -> open(request, false));
         } catch (IOException failed) {
@@ -327,6 +329,10 @@ final class OutputRoutes {
     }
 
     private void requireUnneeded(JobImage job) {
+        if (results.beingSaved().contains(job.id())) {
+            throw new ProblemException(
+                    Problem.of(new Rejection.WrongState(job.id(), job.state(), "its result is being saved under a name; `stoker results` shows it")));
+        }
         long folder = job.spec().task().map(task -> task.arrayId()).orElse(job.id());
         boolean read =
                 controller.views().jobs().stream()

@@ -6,6 +6,7 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.ResultChanged;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.image.AttemptImage;
@@ -54,6 +55,7 @@ public final class TunnelRoutes implements ResourceApi {
     private final Controller controller;
     private final Predicate<Identity> stillLetsIn;
     private final OutputRoutes outputs;
+ private final NamedResultRoutes named;
     private final Consoles consoles =
             new Consoles(request -> connect(request.caller(), target(request, "exec")));
     private final Map<String, Integer> open = new HashMap<>();
@@ -61,18 +63,20 @@ public final class TunnelRoutes implements ResourceApi {
     /// @param stillLetsIn whether a token has neither expired nor been revoked
     public TunnelRoutes(Controller controller, Controller whole, Predicate<Identity> stillLetsIn) {
         this.outputs = new OutputRoutes(controller, whole, this);
+ this.named = new NamedResultRoutes(controller, whole, this);
         this.controller = controller;
         this.stillLetsIn = stillLetsIn;
     }
 
     @Override
     public List<Route> routes() {
-        return Stream.of(tunnels(), outputs.routes(), consoles.routes()).flatMap(List::stream).toList();
+        return Stream.of(tunnels(), outputs.routes(), named.routes(), consoles.routes()).flatMap(List::stream).toList();
     }
 
     @Override
     public List<EventFamily<?>> events() {
-        return List.of(new EventFamily<>(ResultChanged.class, e -> EventText.of("the result of job %d changed", e.result().jobId())));
+        return List.of(new EventFamily<>(ResultChanged.class, e -> EventText.of("the result of job %d changed", e.result().jobId())),
+ new EventFamily<>(NamedResultChanged.class, e -> EventText.of("the result %s changed", e.subject().id())));
     }
 
     private List<Route> tunnels() {

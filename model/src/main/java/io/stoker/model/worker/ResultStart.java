@@ -1,4 +1,4 @@
-package io.stoker.model.result;
+package io.stoker.model.worker;
 
 import java.util.List;
 

@@ -1,10 +1,8 @@
-package io.stoker.protocol.files;
+package io.stoker.protocol.result;
 
+import io.stoker.protocol.files.ArchiveWriter;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
-import io.stoker.protocol.result.FileStream;
-import io.stoker.protocol.result.MergedResult;
-import io.stoker.protocol.result.ResultPaths;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,139 @@
+import { call, get, post, query } from '../core/api.js';
+import { follow } from '../core/download.js';
+import { bytes, count } from '../core/format.js';
+import { Fresh, Part, html, nothing } from '../core/part.js';
+import { mayAdminister, mayOperate, myName } from '../core/roles.js';
+import { link } from '../core/router.js';
+import { attempt, confirm } from '../core/says.js';
+import { dateMark, empty } from '../parts/marks.js';
+import { ResourceList } from '../parts/resource-list.js';
+import { detail, listing, table } from '../parts/table.js';
+
+/**
+ * @typedef {object} Version
+ * @property {number} version
+ * @property {string} state
+ * @property {string} savedAt
+ * @property {number} bytes
+ * @property {string[]} copies
+ * @property {?string} problem
+ * @property {number} job
+ * @property {string} jobName
+ * @property {boolean} checkpoint
+ * @property {?string} commit
+ * @property {string[]} namedInputs
+ * @typedef {{name: string, owner: string, sharedWith: string[], versionCount: number, versions: Version[]}} Result
+ */
+
+/** @param {Result} result @param {string} [below] @param {number} [version] */
+const address = ({ name, owner }, below = '', version = undefined) =>
+  `/api/v1/results/${name}${below}${query({ owner, version })}`;
+
+/** @param {Result} result */
+const owns = ({ owner }) => owner === myName() || mayAdminister();
+
+/** @param {Version} version */
+const stateOf = ({ state, problem }) => html`${state}${problem ? detail(problem) : nothing}`;
+
+/** @param {Version} version */
+const provenance = ({ job, jobName, checkpoint, commit, namedInputs }) =>
+  html`<a class="job-chip" href=${link('job', String(job))}>${job}</a> ${jobName}${detail(
+    [checkpoint && 'checkpoint', commit?.slice(0, 12), ...namedInputs].filter(Boolean).join(', '),
+  )}`;
+
+class ResultsScreen extends Part {
+  results = new ResourceList(this, 'results');
+  /** @type {Result | undefined} */
+  chosen = undefined;
+  opened = new Fresh(
+    this,
+    async (/** @type {AbortSignal} */ signal) => (this.chosen ? get(address(this.chosen), signal) : null),
+    5_000,
+  );
+
+  /** @param {Result | undefined} result */
+  open(result) {
+    this.chosen = result;
+    this.results.refresh();
+    this.opened.refresh();
+  }
+
+  /** @param {Result} result @param {number} [version] */
+  async deleteFiles(result, version) {
+    const name = version ? `${result.name}:${version}` : result.name;
+    const text = `All copies of ${version ? 'this version' : 'all its versions'} are deleted for good.`;
+    if (!(await confirm({ title: `Delete ${name}?`, text, yes: 'Delete' }))) return;
+    if (await attempt(`${name} deleted`, () => call('DELETE', address(result, '', version))))
+      this.open(version && result.versionCount > 1 ? result : undefined);
+  }
+
+  /** @param {Result} result @param {number} [version] */
+  deleteButton(result, version) {
+    return owns(result) || mayOperate()
+      ? html` <button class="small danger" @click=${() => this.deleteFiles(result, version)}>Delete</button>`
+      : nothing;
+  }
+
+  /** @param {Result} result @param {'share' | 'unshare'} verb @param {string[]} readers */
+  async share(result, verb, readers) {
+    if (await attempt(`${result.name} ${verb}d`, () => post(address(result, `/${verb}`), { with: readers })))
+      this.open(result);
+  }
+
+  /** @param {Result} result */
+  sharing(result) {
+    /** @param {SubmitEvent} event */
+    const submit = (event) => {
+      event.preventDefault();
+      const readers = String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('with'));
+      this.share(result, 'share', readers.split(/[\s,]+/).filter(Boolean));
+    };
+    return html`<form class="body row" @submit=${submit}>
+      <input name="with" required placeholder="bob, queue:nlp" aria-label="Users and queues"><button class="small">Share</button>
+      ${result.sharedWith.map((one) => html`<button type="button" class="small" @click=${() => this.share(result, 'unshare', [one])}>Unshare ${one}</button>`)}</form>`;
+  }
+
+  /** @param {Result} result */
+  versions(result) {
+    /** @type {import('../parts/table.js').Column<Version>[]} */
+    const columns = [
+      ['Version', ({ version }) => String(version), 'num'],
+      ['State', stateOf],
+      ['Size', (one) => bytes(one.bytes), 'num'],
+      ['Saved', ({ savedAt }) => dateMark(savedAt)],
+      ['Copies', ({ copies }) => copies.join(', ') || '–'],
+      ['From', provenance],
+      [
+        '',
+        ({ version, state }) => [
+          state === 'ready'
+            ? html`<a class="quiet-link" download @click=${follow} href=${address(result, '/download', version)}>Download as ZIP</a>`
+            : nothing,
+          this.deleteButton(result, version),
+        ],
+        'row-actions',
+      ],
+    ];
+    return html`<section class="panel"><header><h2>${result.owner}/${result.name}</h2></header>
+      ${owns(result) ? this.sharing(result) : nothing}${table(columns, result.versions)}</section>`;
+  }
+
+  render() {
+    /** @type {import('../parts/table.js').Column<Result>[]} */
+    const columns = [
+      ['Result', (one) => html`<button class="plain small name" @click=${() => this.open(one)}>${one.name}</button>`],
+      ['Owner', ({ owner }) => owner],
+      ['Versions', ({ versionCount }) => count(versionCount), 'num'],
+      ['State', ({ versions }) => stateOf(versions[0])],
+      ['Size', ({ versions }) => bytes(versions[0].bytes), 'num'],
+      ['Saved', ({ versions }) => dateMark(versions[0].savedAt)],
+      ['Shared with', ({ sharedWith }) => sharedWith.join(', ') || '–'],
+      ['', (one) => this.deleteButton(one), 'row-actions'],
+    ];
+    const none = empty('No named results', html`Name one with <code>stoker result save JOB NAME</code>.`);
+    return html`<div class="screen-head"><h1>Results</h1><span class="grow"></span>${this.results.searchField()}</div>
+      <section class="panel">${listing(this.results, columns, none)}</section>
+      ${this.chosen && this.opened.value ? this.versions(this.opened.value) : nothing}`;
+  }
+}
+customElements.define('results-screen', ResultsScreen);
