@@ -205,7 +205,11 @@ public final class Jobs extends Resources<Job> {
 
     /// Gives up the parts of an ended job's result that cannot be read.
     public Reply<ResultStatus> acceptPartial(String id) {
-        return collection().at(id).at("outputs").at("accept-partial").send("POST", Map.of(), ResultStatus.class);
+        return collection()
+                .at(id)
+                .at("outputs")
+                .at("accept-partial")
+                .send("POST", Map.of(), ResultStatus.class);
     }
 
     /// Deletes an ended job's outputs on all its nodes, and returns where its first worker's lay.
@@ -243,8 +247,13 @@ public final class Jobs extends Resources<Job> {
         }
 
         /// @param shares whether they gain access, or lose it
-        public Reply<ResultVersions> share(String name, Query query, List<String> with, boolean shares) {
-            return collection.at(name).at(shares ? "share" : "unshare").with(query).send("POST", new ShareRequest(with), ResultVersions.class);
+        public Reply<ResultVersions> share(
+                String name, Query query, List<String> with, boolean shares) {
+            return collection
+                    .at(name)
+                    .at(shares ? "share" : "unshare")
+                    .with(query)
+                    .send("POST", new ShareRequest(with), ResultVersions.class);
         }
 
         public void delete(String name, Query query) {

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /// What the state knows of named results, and when a job may start with one.
 class NamedResultLifeTest {
-    private static final JobSpec PROGRAM = JobSpec.named("step").withUser("ada").withWorkload(new Workload.Script("true"));
+    private static final JobSpec PROGRAM =
+            JobSpec.named("step").withUser("ada").withWorkload(new Workload.Script("true"));
     private static final VersionName MODEL = new VersionName("ada", "model", 0);
     private static final Part.Seal SEAL = new Part.Seal("5ea1", 1, 3 << 20);
 
@@ -32,13 +33,21 @@ class NamedResultLifeTest {
     private final int first = t.joinReal("first", 1, 0);
 
     private static JobSpec reader(String user) {
-        return InputRulesBuilder.builder(InputRules.DEFAULT).named(List.of(new InputRules.Named("model", MODEL))).build().applyTo(PROGRAM.withUser(user));
+        return InputRulesBuilder.builder(InputRules.DEFAULT)
+                .named(List.of(new InputRules.Named("model", MODEL)))
+                .build()
+                .applyTo(PROGRAM.withUser(user));
     }
 
     private void train() {
-        long job = t.submit(PROGRAM.withResults(new ResultRules(List.of(), 0, InputRules.DEFAULT, "model")));
+        long job =
+                t.submit(
+                        PROGRAM.withResults(
+                                new ResultRules(List.of(), 0, InputRules.DEFAULT, "model")));
         t.startAll(job);
-        t.ask(new Command.ReportWorkerExited(t.now, job, t.epochOf(job), 0, WorkerExit.SUCCESS, 0, 0, true));
+        t.ask(
+                new Command.ReportWorkerExited(
+                        t.now, job, t.epochOf(job), 0, WorkerExit.SUCCESS, 0, 0, true));
     }
 
     private void copy(int number, Place place) {
@@ -57,7 +66,8 @@ class NamedResultLifeTest {
         copy(2, Place.STORE);
 
         assertThat(t.job(reader).liveAttempt()).isEmpty();
-        assertThat(InputWaits.waitReason(t.job(reader).spec())).contains(new InputWaits.NoCopy("ada/model:1"));
+        assertThat(InputWaits.waitReason(t.job(reader).spec()))
+                .contains(new InputWaits.NoCopy("ada/model:1"));
         assertThat(StateRestorer.restore(t.state().image()).image()).isEqualTo(t.state().image());
 
         copy(1, new Place(first, ""));
@@ -88,7 +98,8 @@ class NamedResultLifeTest {
         copy(1, Place.STORE);
         assertThat(storageMib(t.state())).isEqualTo(3);
         assertThat(storageMib(StateRestorer.restore(t.state().image()))).isEqualTo(3);
-        assertThat(t.ask(new UserCommand.DeleteUser(t.now, "ada", "root"))).isInstanceOf(Outcome.Refused.class);
+        assertThat(t.ask(new UserCommand.DeleteUser(t.now, "ada", "root")))
+                .isInstanceOf(Outcome.Refused.class);
 
         t.ask(new NamedResultCommand.DeleteResult(t.now, MODEL));
         assertThat(storageMib(t.state())).isZero();

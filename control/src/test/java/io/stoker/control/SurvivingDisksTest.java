@@ -34,7 +34,8 @@ class SurvivingDisksTest {
 
     private static JobSpec after(long job) {
         return PoolStage.gang(1, 1)
-                .withDependencies(new DependencyRules(false, List.of(new Condition(Kind.AFTEROK, job, 0))))
+                .withDependencies(
+                        new DependencyRules(false, List.of(new Condition(Kind.AFTEROK, job, 0))))
                 .withInputs(List.of(job));
     }
 
@@ -47,7 +48,9 @@ class SurvivingDisksTest {
         t.startAll(job);
         long epoch = t.epochOf(job);
         for (int rank = 0; rank < workers; rank++) {
-            t.ask(new Command.ReportWorkerExited(t.now, job, epoch, rank, WorkerExit.SUCCESS, 0, 0, true));
+            t.ask(
+                    new Command.ReportWorkerExited(
+                            t.now, job, epoch, rank, WorkerExit.SUCCESS, 0, 0, true));
         }
         return job;
     }
@@ -61,7 +64,8 @@ class SurvivingDisksTest {
     }
 
     private Command decommission() {
-        return new DecommissionCommand.DecommissionNode(stage.theatre.now, "gpu-1", false, "", "root");
+        return new DecommissionCommand.DecommissionNode(
+                stage.theatre.now, "gpu-1", false, "", "root");
     }
 
     @Test
@@ -121,14 +125,21 @@ class SurvivingDisksTest {
         suspended(1);
         Theatre t = stage.theatre;
 
-        assertThat(List.of(
-                        decommission(),
-                        new Command.RemoveNode(t.now, 0, "root"),
-                        new PoolCommand.DeletePool(t.now, "gpu", "root"),
-                        new PoolCommand.PutPool(
-                                t.now, PoolSpecBuilder.builder(spec(1, true)).names(List.of("other")).build(), false, "root")))
+        assertThat(
+                        List.of(
+                                decommission(),
+                                new Command.RemoveNode(t.now, 0, "root"),
+                                new PoolCommand.DeletePool(t.now, "gpu", "root"),
+                                new PoolCommand.PutPool(
+                                        t.now,
+                                        PoolSpecBuilder.builder(spec(1, true))
+                                                .names(List.of("other"))
+                                                .build(),
+                                        false,
+                                        "root")))
                 .allSatisfy(command ->
-                        assertThat(t.refusal(command).message()).contains("only copy", "stoker pool update gpu --min 1"));
+                        assertThat(t.refusal(command).message())
+                                .contains("only copy", "stoker pool update gpu --min 1"));
 
         stage.put(spec(2, false), false);
         t.ask(decommission());

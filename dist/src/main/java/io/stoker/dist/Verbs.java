@@ -109,7 +109,7 @@ public final class Verbs {
                 new DeleteOutputsVerb(),
                 new AcceptPartialVerb(),
                 ResultVerb.verb(),
- SecretVerb.verb(),
+                SecretVerb.verb(),
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),

@@ -14,9 +14,11 @@ import java.util.TreeSet;
 /// @param awaited the input for whose missing part it waits, 0 for none; -1 is the first of `named`
 /// @param named the named results that it reads, by their keys
 @RecordBuilder
-public record InputRules(boolean none, List<Long> optional, List<Long> byIndex, long awaited, List<Named> named) {
+public record InputRules(
+        boolean none, List<Long> optional, List<Long> byIndex, long awaited, List<Named> named) {
 
-    public static final InputRules DEFAULT = new InputRules(false, List.of(), List.of(), 0, List.of());
+    public static final InputRules DEFAULT =
+            new InputRules(false, List.of(), List.of(), 0, List.of());
 
     /// Each takes a mount on the node.
     private static final int MAX_NAMED = 16;
@@ -27,7 +29,8 @@ public record InputRules(boolean none, List<Long> optional, List<Long> byIndex, 
         private static final List<String> RESERVED = List.of("DIR", "DIRS", "PIECES");
 
         public Named {
-            if (!key.matches("[A-Za-z][A-Za-z0-9_-]{0,62}") || RESERVED.contains(key.toUpperCase(Locale.ROOT))) {
+            if (!key.matches("[A-Za-z][A-Za-z0-9_-]{0,62}")
+                    || RESERVED.contains(key.toUpperCase(Locale.ROOT))) {
                 throw new IllegalArgumentException(
                         "inputs: expected keys of 1 to 63 letters, digits, _ and -, other than dir, dirs and pieces, such as model, found '%.100s'"
                                 .formatted(key));
@@ -46,8 +49,10 @@ public record InputRules(boolean none, List<Long> optional, List<Long> byIndex, 
             throw new IllegalArgumentException(
                     "inputs: expected at most %d, found %d".formatted(MAX_NAMED, named.size()));
         }
-        if (named.size() > 1 && named.stream().map(Named::variable).distinct().count() < named.size()) {
-            throw new IllegalArgumentException("inputs: two keys give the same variable; rename one");
+        if (named.size() > 1
+                && named.stream().map(Named::variable).distinct().count() < named.size()) {
+            throw new IllegalArgumentException(
+                    "inputs: two keys give the same variable; rename one");
         }
         optional = List.copyOf(optional);
         byIndex = List.copyOf(byIndex);

@@ -12,14 +12,17 @@ public record VersionName(String owner, String name, int number) {
     private static final int MAX_OWNER = 64;
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
     private static final Pattern TEXT =
-            Pattern.compile("(?:([^\\p{Cntrl}]{1,%d})/)?(%s)(?::([1-9]\\d{0,8}))?".formatted(MAX_OWNER, NAME));
+            Pattern.compile(
+                    "(?:([^\\p{Cntrl}]{1,%d})/)?(%s)(?::([1-9]\\d{0,8}))?"
+                            .formatted(MAX_OWNER, NAME));
 
     /// @throws IllegalArgumentException with a message that lacks the field
     public static VersionName parse(String text) {
         Matcher found = TEXT.matcher(text);
         if (!found.matches()) {
             throw new IllegalArgumentException(
-                    "expected a result as [USER/]NAME[:VERSION], such as model or ada/model:2, found '%.100s'".formatted(text));
+                    "expected a result as [USER/]NAME[:VERSION], such as model or ada/model:2, found '%.100s'"
+                            .formatted(text));
         }
         return new VersionName(
                 Objects.requireNonNullElse(found.group(1), ""),

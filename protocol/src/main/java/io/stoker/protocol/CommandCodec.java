@@ -187,7 +187,7 @@ public final class CommandCodec {
             case Command.RecordUsage c -> record.setRecordUsage(KeyCodec.encode(c));
             case SecretCommand c -> record.setUser(UserCodec.encode(c));
             case ResultCommand c -> record.setResult(ResultCodec.encode(c));
-case NamedResultCommand c -> record.setNamedResult(NamedResultCodec.encode(c));
+            case NamedResultCommand c -> record.setNamedResult(NamedResultCodec.encode(c));
             case Command.SetPriority c ->
                     record.setSetPriority(
                             CommandRecord.SetPriority.newBuilder()
@@ -396,7 +396,8 @@ case NamedResultCommand c -> record.setNamedResult(NamedResultCodec.encode(c));
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
-case NAMED_RESULT -> NamedResultCodec.decode(record.getAt(), record.getNamedResult());
+                case NAMED_RESULT ->
+                        NamedResultCodec.decode(record.getAt(), record.getNamedResult());
                 case RECORD_USE, MARK_IDLE, GROW_WORKER -> UseCodec.decode(record);
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());

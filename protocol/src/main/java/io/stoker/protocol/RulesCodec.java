@@ -94,8 +94,11 @@ final class RulesCodec {
                             .addAllOptionalInputs(InputRules.of(spec).optional())
                             .addAllInputsByIndex(InputRules.of(spec).byIndex())
                             .setAwaitedInput(InputRules.of(spec).awaited())
- .setName(spec.results().name())
- .addAllNamedInputs(InputRules.of(spec).named().stream().map(NamedResultCodec::encode).toList()));
+                            .setName(spec.results().name())
+                            .addAllNamedInputs(
+                                    InputRules.of(spec).named().stream()
+                                            .map(NamedResultCodec::encode)
+                                            .toList()));
         }
         if (!spec.output().equals(OutputRules.NONE)) {
             message.setOutput(
@@ -170,8 +173,19 @@ final class RulesCodec {
         }
         if (message.hasResults()) {
             var results = message.getResults();
-            spec.results(new ResultRules(results.getPromisedList(), results.getKeepMillis(),
- new InputRules(results.getNoInputs(), results.getOptionalInputsList(), results.getInputsByIndexList(), results.getAwaitedInput(), results.getNamedInputsList().stream().map(NamedResultCodec::decode).toList()), results.getName()));
+            spec.results(
+                    new ResultRules(
+                            results.getPromisedList(),
+                            results.getKeepMillis(),
+                            new InputRules(
+                                    results.getNoInputs(),
+                                    results.getOptionalInputsList(),
+                                    results.getInputsByIndexList(),
+                                    results.getAwaitedInput(),
+                                    results.getNamedInputsList().stream()
+                                            .map(NamedResultCodec::decode)
+                                            .toList()),
+                            results.getName()));
         }
         if (message.hasOutput()) {
             spec.output(

@@ -182,8 +182,9 @@ public final class SnapshotCodec {
                             .setUserId(
                                     UserIdRecord.newBuilder().setUser(one.user()).setId(one.id()));
             case JobResult one -> PieceRecord.newBuilder().setJobResult(ResultCodec.encode(one));
-            case NamedResult one -> PieceRecord.newBuilder().setNamedResult(NamedResultCodec.encode(one));
-case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
+            case NamedResult one ->
+                    PieceRecord.newBuilder().setNamedResult(NamedResultCodec.encode(one));
+            case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
             case LoadHistory history ->
                     PieceRecord.newBuilder().setLoadHistory(ServiceCodec.encode(history));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
@@ -459,7 +460,7 @@ case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(h
                                 new UserId(piece.getUserId().getUser(), piece.getUserId().getId()));
                 case JOB_RESULT -> resources.add(ResultCodec.decode(piece.getJobResult()));
                 case NAMED_RESULT -> resources.add(NamedResultCodec.decode(piece.getNamedResult()));
-case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
+                case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));

@@ -47,7 +47,8 @@ final class PoolExamples {
                     Optional.of(new PoolSpec.Shape(8, "H100", 64_000, 512)),
                     new PoolSpec.Times(1_000, 2_000, 3_000, 4_000),
                     false);
-    private static final PoolSpec SURVIVING = PoolSpecBuilder.builder(SPEC).disksSurvive(true).build();
+    private static final PoolSpec SURVIVING =
+            PoolSpecBuilder.builder(SPEC).disksSurvive(true).build();
     private static final PoolStatus STATUS =
             new PoolStatus(
                     List.of(

@@ -135,9 +135,23 @@ abstract class RandomJobs extends RandomValues {
         }
         if (draws.happens(0.3)) {
             List<String> promised = list(3, () -> "out/" + draws.below(9) + "-{rank}*");
-            var inputs = new InputRules(draws.happens(0.5), list(2, this::positiveLong), list(2, this::positiveLong), draws.below(3),
- promised.isEmpty() ? List.of() : List.of(new InputRules.Named("model", new VersionName("ada", "llm", promised.size() - 1))));
- spec = spec.withResults(new ResultRules(promised, positiveLong(), inputs, inputs.none() ? "llm" : ""));
+            var inputs =
+                    new InputRules(
+                            draws.happens(0.5),
+                            list(2, this::positiveLong),
+                            list(2, this::positiveLong),
+                            draws.below(3),
+                            promised.isEmpty()
+                                    ? List.of()
+                                    : List.of(
+                                            new InputRules.Named(
+                                                    "model",
+                                                    new VersionName(
+                                                            "ada", "llm", promised.size() - 1))));
+            spec =
+                    spec.withResults(
+                            new ResultRules(
+                                    promised, positiveLong(), inputs, inputs.none() ? "llm" : ""));
         }
         if (draws.happens(0.2)) {
             spec = spec.toBuilder().setupKey(Optional.of(list(3, () -> text(1, 9)))).build();

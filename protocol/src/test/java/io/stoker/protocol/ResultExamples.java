@@ -29,33 +29,72 @@ final class ResultExamples {
             JobResult.empty(17, JobSpec.named("a"), 9)
                     .withFiles(1, new Place(0, "nfs"), 0, List.of())
                     .withFiles(2, NODE, 1, List.of(new Part.Id(1, new Place(0, "nfs"))))
-                    .withParts(part -> Optional.of(PartBuilder.builder(part).seal(SEAL).build().withPlaces(List.of(Place.STORE), "")))
+                    .withParts(part ->
+                            Optional.of(
+                                    PartBuilder.builder(part)
+                                            .seal(SEAL)
+                                            .build()
+                                            .withPlaces(List.of(Place.STORE), "")))
                     .ended(JobState.COMPLETED)
                     .withNewRun(3, List.of())
                     .withFiles(3, NODE, 0, List.of())
-                    .withParts(part -> Optional.of(part.isSealed() ? part : part.withPlaces(List.of(), "full")));
+                    .withParts(part ->
+                            Optional.of(
+                                    part.isSealed() ? part : part.withPlaces(List.of(), "full")));
 
     private ResultExamples() {}
 
     static void addCommands(long at, Map<String, Command> all) {
         all.put("ReportFiles", new ResultCommand.ReportFiles(at, 17, 5, 1, List.of(PART)));
-        all.put("SealParts", new ResultCommand.SealParts(at, List.of(new ResultCommand.Sealed(17, PART, SEAL))));
+        all.put(
+                "SealParts",
+                new ResultCommand.SealParts(at, List.of(new ResultCommand.Sealed(17, PART, SEAL))));
         all.put("AddPlace", new ResultCommand.AddPlace(at, 17, PART, Place.STORE));
-        all.put("DropPlace", new ResultCommand.DropPlace(at, 17, PART, new Place(1, "nfs"), "full"));
+        all.put(
+                "DropPlace",
+                new ResultCommand.DropPlace(at, 17, PART, new Place(1, "nfs"), "full"));
         var name = new VersionName("ada", "llm", 2);
-        var from = new Provenance(17, "train", "nlp", 1, 5, 40, "sha256:0f", "c0ffee", true, List.of(16L), List.of("bob/data:1"));
+        var from =
+                new Provenance(
+                        17,
+                        "train",
+                        "nlp",
+                        1,
+                        5,
+                        40,
+                        "sha256:0f",
+                        "c0ffee",
+                        true,
+                        List.of(16L),
+                        List.of("bob/data:1"));
         all.put("SaveResult", new NamedResultCommand.SaveResult(at, name.withNumber(0), from));
-        all.put("ShareResult", new NamedResultCommand.ShareResult(at, name.withNumber(0), List.of("bob", "queue:nlp"), true));
+        all.put(
+                "ShareResult",
+                new NamedResultCommand.ShareResult(
+                        at, name.withNumber(0), List.of("bob", "queue:nlp"), true));
         all.put("DeleteResult", new NamedResultCommand.DeleteResult(at, name));
-        all.put("AddCopy", new NamedResultCommand.AddCopy(at, name, new Part.Seal("5ea1", 2, 3), Place.STORE));
+        all.put(
+                "AddCopy",
+                new NamedResultCommand.AddCopy(at, name, new Part.Seal("5ea1", 2, 3), Place.STORE));
         all.put("DropCopy", new NamedResultCommand.DropCopy(at, name, new Place(1, ""), "gone"));
-        all.put("ReportCopyProblem", new NamedResultCommand.ReportCopyProblem(at, name, "gone", true));
-        var reads = InputRulesBuilder.builder(InputRules.DEFAULT).named(List.of(new InputRules.Named("base", name))).build();
+        all.put(
+                "ReportCopyProblem",
+                new NamedResultCommand.ReportCopyProblem(at, name, "gone", true));
+        var reads =
+                InputRulesBuilder.builder(InputRules.DEFAULT)
+                        .named(List.of(new InputRules.Named("base", name)))
+                        .build();
         all.put(
                 "SubmitJob.namedResults",
-                new Command.SubmitJob(at, JobSpec.named("tune").withResults(new ResultRules(List.of(), 0, reads, "tuned")), Optional.empty()));
+                new Command.SubmitJob(
+                        at,
+                        JobSpec.named("tune")
+                                .withResults(new ResultRules(List.of(), 0, reads, "tuned")),
+                        Optional.empty()));
         all.put("AcceptPartial", new ResultCommand.AcceptPartial(at, 17, "ada"));
         all.put("AwaitInput", new ResultCommand.AwaitInput(at, 17, 5, "node a is silent"));
-        all.put("ReportWorkerExited.files", new Command.ReportWorkerExited(at, 17, 5, 1, WorkerExit.SUCCESS, 0, 0, true));
+        all.put(
+                "ReportWorkerExited.files",
+                new Command.ReportWorkerExited(at, 17, 5, 1, WorkerExit.SUCCESS, 0, 0, true));
     }
 }

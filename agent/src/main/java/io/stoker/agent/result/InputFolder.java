@@ -35,7 +35,12 @@ import java.util.stream.Stream;
 /// Makes one folder of the layers that a worker reads as one input.
 ///
 /// @param input the job whose result it is; 0 for a named result
-record InputFolder(NodeResults results, InputCopies copies, StartingWorker worker, long input, Exchange leader) {
+record InputFolder(
+        NodeResults results,
+        InputCopies copies,
+        StartingWorker worker,
+        long input,
+        Exchange leader) {
 
     /// {@return the folder in place if it is all here, else a copy, which is made unless it is
     /// here}
@@ -46,12 +51,19 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
             return original;
         }
         boolean besideOriginals =
-                results.directories().sharesOutputs() && layers.stream().allMatch(InputFolder::isOriginal);
-        Path parent = besideOriginals
-                ? PartFolder.ofJob(results.directories(), layers.getFirst().getFolder().getJobFolder(), "views")
-                : copies.root();
+                results.directories().sharesOutputs()
+                        && layers.stream().allMatch(InputFolder::isOriginal);
+        Path parent =
+                besideOriginals
+                        ? PartFolder.ofJob(
+                                results.directories(),
+                                layers.getFirst().getFolder().getJobFolder(),
+                                "views")
+                        : copies.root();
         // A copy is not synced, so it is not trusted after a reboot.
-        String name = label(layers.getFirst()) + version(layers, besideOriginals ? "" : ProcessStat.bootId());
+        String name =
+                label(layers.getFirst())
+                        + version(layers, besideOriginals ? "" : ProcessStat.bootId());
         try (var _ = results.locks().lock(parent.resolve(name))) {
             // A copy that a job has changed may still be in use, so the next one gets another name.
             for (int number = 1; ; number++) {
@@ -77,7 +89,8 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
     /// A version that another user's job has fetched does not travel again.
     private void fetch(List<ResultLayer> layers, Path place) throws IOException {
         ResultLayer first = layers.getFirst();
-        Optional<PartFolder> other = input != 0 || first.getLocal() ? Optional.empty() : otherCopy(first);
+        Optional<PartFolder> other =
+                input != 0 || first.getLocal() ? Optional.empty() : otherCopy(first);
         if (other.isPresent()) {
             try {
                 write(layers, place, _ -> new CachedFiles(leader, other.get()));
@@ -91,14 +104,17 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
 
     private Optional<PartFolder> otherCopy(ResultLayer layer) throws IOException {
         try (Stream<Path> all = Files.list(copies.root())) {
-            return all.filter(copy -> copy.getFileName().toString().startsWith(label(layer))).findAny().map(PartFolder::whole);
+            return all.filter(copy -> copy.getFileName().toString().startsWith(label(layer)))
+                    .findAny()
+                    .map(PartFolder::whole);
         }
     }
 
     /// The leader's manifest checks each chunk of them.
     private record CachedFiles(Exchange leader, PartFolder copy) implements ResultSource {
         @Override
-        public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing) throws IOException {
+        public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
+                throws IOException {
             return leader.list(folder, listing);
         }
 
@@ -113,12 +129,21 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
     }
 
     private String version(List<ResultLayer> layers, String boot) {
-        var text = new StringBuilder(boot + "\0" + worker.order().spec().user() + worker.user().map(JobUser::uid));
+        var text =
+                new StringBuilder(
+                        boot
+                                + "\0"
+                                + worker.order().spec().user()
+                                + worker.user().map(JobUser::uid));
         for (ResultLayer layer : layers) {
             ResultFolder folder = layer.getFolder();
-            text.append(List.of(
-                    layer.getPrefix(), folder.getJobId(), folder.getSubmittedAt(), folder.getAttempt(),
-                    folder.getOrigin().getNodeId()));
+            text.append(
+                    List.of(
+                            layer.getPrefix(),
+                            folder.getJobId(),
+                            folder.getSubmittedAt(),
+                            folder.getAttempt(),
+                            folder.getOrigin().getNodeId()));
         }
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString();
     }
@@ -133,7 +158,10 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
             }
             folders.add(PartFolder.of(results.directories(), layer.getFolder()).outputs());
         }
-        Set<Path> roots = folders.stream().map(one -> ofTasks ? one.resolveSibling("") : one).collect(Collectors.toSet());
+        Set<Path> roots =
+                folders.stream()
+                        .map(one -> ofTasks ? one.resolveSibling("") : one)
+                        .collect(Collectors.toSet());
         if (roots.size() > 1 || folders.size() < layers.size()) {
             return Optional.empty();
         }
@@ -141,7 +169,8 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
         if (ofTasks) {
             // Other tasks may have left files of runs that are not part of the input.
             try (Stream<Path> tasks = Files.list(root)) {
-                if (tasks.anyMatch(task -> !folders.contains(task) && BesideCode.hasEntries(task))) {
+                if (tasks.anyMatch(
+                        task -> !folders.contains(task) && BesideCode.hasEntries(task))) {
                     return Optional.empty();
                 }
             }
@@ -161,9 +190,13 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
             Optional<ResultManifest> sealed = PartFolder.read(manifest);
             return BesideCode.ranks(part).isEmpty()
                     && (sealed.isEmpty()
-                            || NodeResults.verify(part, manifest, Manifests.checked(layer.getFolder(), sealed.get())));
+                            || NodeResults.verify(
+                                    part,
+                                    manifest,
+                                    Manifests.checked(layer.getFolder(), sealed.get())));
         } catch (IOException failed) {
-            throw new TreeCopy.LayerFailure(layer, ResultException.of(failed, ResultException.Kind.REFUSED));
+            throw new TreeCopy.LayerFailure(
+                    layer, ResultException.of(failed, ResultException.Kind.REFUSED));
         }
     }
 
@@ -181,24 +214,33 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
         return layer.getLocal() ? results : leader;
     }
 
-    private void write(List<ResultLayer> layers, Path place, Function<ResultLayer, ResultSource> sources) throws IOException {
+    private void write(
+            List<ResultLayer> layers, Path place, Function<ResultLayer, ResultSource> sources)
+            throws IOException {
         var manifests = new LinkedHashMap<ResultLayer, ResultManifest>();
         var linkable = new HashMap<ResultLayer, PartFolder>();
         for (ResultLayer layer : layers) {
             manifests.put(layer, list(layer, linkable));
         }
         MergedResult merged = MergedResult.visible(manifests);
-        List<MergedResult.Item> copied = merged.items().stream().filter(one -> !linkable.containsKey(one.layer())).toList();
+        List<MergedResult.Item> copied =
+                merged.items().stream().filter(one -> !linkable.containsKey(one.layer())).toList();
         Path partial = copies.begin(place, TreeCopy.bytes(copied));
         try {
             PartFolder copy = PartFolder.whole(partial);
-            new TreeCopy(worker.createFolder(copy.outputs()), worker.files(), sources, worker.progress())
+            new TreeCopy(
+                            worker.createFolder(copy.outputs()),
+                            worker.files(),
+                            sources,
+                            worker.progress())
                     .write(merged.items(), linkable);
             ResultManifest.Builder written = ResultManifest.newBuilder();
             for (MergedResult.Item item : merged.items()) {
                 written.addEntries(item.entry().toBuilder().setPath(item.path()).clearBeside());
             }
-            Files.write(copy.note("notes"), merged.notes().stream().map(note -> "input: " + note).toList());
+            Files.write(
+                    copy.note("notes"),
+                    merged.notes().stream().map(note -> "input: " + note).toList());
             Files.write(copy.manifest(0), written.build().toByteArray());
             FileModes.set(copy.manifest(0), 0600);
             FileModes.set(copy.note("notes"), 0600);
@@ -219,11 +261,14 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
         }
     }
 
-    private ResultManifest list(ResultLayer layer, Map<ResultLayer, PartFolder> linkable) throws IOException {
+    private ResultManifest list(ResultLayer layer, Map<ResultLayer, PartFolder> linkable)
+            throws IOException {
         worker.progress().run();
         ResultFolder folder = layer.getFolder();
         try {
-            ResultManifest manifest = Manifests.checked(folder, source(layer).list(folder, ResultRequest.Listing.SEALED));
+            ResultManifest manifest =
+                    Manifests.checked(
+                            folder, source(layer).list(folder, ResultRequest.Listing.SEALED));
             if (isOriginal(layer) && manifest.getEntriesCount() > 0) {
                 PartFolder part = results.existing(folder);
                 NodeResults.verify(part, part.manifest(folder.getAttempt()), manifest);
@@ -232,7 +277,10 @@ record InputFolder(NodeResults results, InputCopies copies, StartingWorker worke
             return manifest;
         } catch (IOException failed) {
             throw new TreeCopy.LayerFailure(
-                    layer, layer.getLocal() ? ResultException.of(failed, ResultException.Kind.REFUSED) : failed);
+                    layer,
+                    layer.getLocal()
+                            ? ResultException.of(failed, ResultException.Kind.REFUSED)
+                            : failed);
         }
     }
 }

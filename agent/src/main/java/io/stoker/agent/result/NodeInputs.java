@@ -51,24 +51,37 @@ public final class NodeInputs {
         InputCopies copies = Objects.requireNonNull(connection).copies();
         return worker.order().recovery().result().emptyInputs().contains(input)
                 ? copies.empty()
-                : find(worker, ResultRequest.Input.newBuilder().setWorker(worker.name()).setJobId(input).build());
+                : find(
+                        worker,
+                        ResultRequest.Input.newBuilder()
+                                .setWorker(worker.name())
+                                .setJobId(input)
+                                .build());
     }
 
     /// {@return the folder of the named result under a key of `inputs`}
     public Path find(StartingWorker worker, String key) throws IOException, Program.NotRunnable {
-        return find(worker, ResultRequest.Input.newBuilder().setWorker(worker.name()).setKey(key).build());
+        return find(
+                worker,
+                ResultRequest.Input.newBuilder().setWorker(worker.name()).setKey(key).build());
     }
 
-    private Path find(StartingWorker worker, ResultRequest.Input request) throws IOException, Program.NotRunnable {
+    private Path find(StartingWorker worker, ResultRequest.Input request)
+            throws IOException, Program.NotRunnable {
         InputCopies copies = Objects.requireNonNull(connection).copies();
         long failedAt = 0;
         for (int tries = 1; ; tries++) {
             ResultException failure;
             try (Exchange leader = worker.call()) {
-                ResultPlan plan = leader.ask(ResultRequest.newBuilder().setInput(request), ResultPlan.parser());
-                Path folder = plan.getLayersCount() == 0
-                        ? copies.empty()
-                        : new InputFolder(results, copies, worker, request.getJobId(), leader).of(plan);
+                ResultPlan plan =
+                        leader.ask(
+                                ResultRequest.newBuilder().setInput(request), ResultPlan.parser());
+                Path folder =
+                        plan.getLayersCount() == 0
+                                ? copies.empty()
+                                : new InputFolder(
+                                                results, copies, worker, request.getJobId(), leader)
+                                        .of(plan);
                 plan.getNotesList().forEach(worker.directory()::explain);
                 return folder;
             } catch (TreeCopy.LayerFailure failed) {
@@ -89,11 +102,12 @@ public final class NodeInputs {
         if (kind != ResultException.Kind.DAMAGED && kind != ResultException.Kind.GONE) {
             return failed.failure;
         }
-        var lost = ResultRequest.Lost.newBuilder()
-                .setInput(input)
-                .setLayer(failed.layer)
-                .setGone(kind == ResultException.Kind.GONE)
-                .setWhy(String.valueOf(failed.failure.getMessage()));
+        var lost =
+                ResultRequest.Lost.newBuilder()
+                        .setInput(input)
+                        .setLayer(failed.layer)
+                        .setGone(kind == ResultException.Kind.GONE)
+                        .setWhy(String.valueOf(failed.failure.getMessage()));
         try (Exchange leader = worker.call()) {
             leader.tell(ResultRequest.newBuilder().setLost(lost));
             return new ResultException(ResultException.Kind.AWAY, lost.getWhy());
@@ -103,9 +117,13 @@ public final class NodeInputs {
     }
 
     private static void giveUpIfDue(
-            StartingWorker worker, ResultRequest.Input input, ResultException failure, Duration failing)
+            StartingWorker worker,
+            ResultRequest.Input input,
+            ResultException failure,
+            Duration failing)
             throws IOException, Program.NotRunnable {
-        String what = input.getKey().isEmpty() ? "the result of job " + input.getJobId() : input.getKey();
+        String what =
+                input.getKey().isEmpty() ? "the result of job " + input.getJobId() : input.getKey();
         String text = "input: %s cannot be read: %s".formatted(what, failure.getMessage());
         switch (failure.kind()) {
             case NO_ROOM -> throw new Program.NotRunnable(126, text);
@@ -117,7 +135,9 @@ public final class NodeInputs {
                 if (failing.compareTo(RETRY_TIME) > 0) {
                     // The leader then ends the attempt, which aborts this start.
                     try (Exchange leader = worker.call()) {
-                        leader.tell(ResultRequest.newBuilder().setAwait(input.toBuilder().setWhy(text)));
+                        leader.tell(
+                                ResultRequest.newBuilder()
+                                        .setAwait(input.toBuilder().setWhy(text)));
                     } catch (IOException noLeader) {
                         // The next try asks again.
                     }

@@ -49,21 +49,26 @@ public record PartFolder(Path outputs, Path beside, Path notes) {
     }
 
     static PartFolder of(Directories directories, ResultFolder folder) throws IOException {
-        if (folder.getKind() == ResultFolder.Kind.NAMED && folder.getJobFolder().matches("\\p{XDigit}{32}")) {
-            return whole(directories.workers().resolveSibling("named").resolve(folder.getJobFolder()));
+        if (folder.getKind() == ResultFolder.Kind.NAMED
+                && folder.getJobFolder().matches("\\p{XDigit}{32}")) {
+            return whole(
+                    directories.workers().resolveSibling("named").resolve(folder.getJobFolder()));
         }
         if (!folder.getJobFolder().matches("\\d{1,18}(/\\d{1,10})?")
                 || !folder.getDigest().matches("(\\p{XDigit}{64})?")) {
             throw new IOException("the request for a result is malformed");
         }
         return folder.getKind() == ResultFolder.Kind.COPY
-                ? whole(ofJob(directories, folder.getJobFolder(), "copies").resolve(folder.getDigest()))
+                ? whole(
+                        ofJob(directories, folder.getJobFolder(), "copies")
+                                .resolve(folder.getDigest()))
                 : of(directories, folder.getJobFolder(), folder.getRun());
     }
 
     /// {@return a part that is all in one folder}
     static PartFolder whole(Path folder) {
-        return new PartFolder(folder.resolve("outputs"), folder.resolve("beside"), folder.resolve("part"));
+        return new PartFolder(
+                folder.resolve("outputs"), folder.resolve("beside"), folder.resolve("part"));
     }
 
     static Path ofJob(Directories directories, String jobFolder, String kind) {

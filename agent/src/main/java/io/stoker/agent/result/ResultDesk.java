@@ -35,7 +35,9 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
     /// Returns by a failure, when the leader closes the tunnel.
     public void serve(Exchange leader) throws IOException {
         while (true) {
-            ResultRequest request = leader.serve(new NodeFolders(results, checkpoints), ResultException.Kind.REFUSED);
+            ResultRequest request =
+                    leader.serve(
+                            new NodeFolders(results, checkpoints), ResultException.Kind.REFUSED);
             try {
                 answer(request, leader);
             } catch (IOException failed) {
@@ -72,45 +74,67 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
 
     private void store(ResultFolder folder, Exchange leader) throws IOException {
         boolean named = folder.getKind() == ResultFolder.Kind.NAMED;
-        create(named ? folder : folder.toBuilder().setKind(ResultFolder.Kind.COPY).build(), partial -> {
-            ResultManifest manifest = Manifests.checked(folder, leader.list(folder, ResultRequest.Listing.SEALED));
-            var layers = new LinkedHashMap<>(Map.of(ResultLayer.newBuilder().setFolder(folder).build(), manifest));
-            copy(MergedResult.stored(layers), partial, _ -> leader);
-            return manifest;
-        });
+        create(
+                named ? folder : folder.toBuilder().setKind(ResultFolder.Kind.COPY).build(),
+                partial -> {
+                    ResultManifest manifest =
+                            Manifests.checked(
+                                    folder, leader.list(folder, ResultRequest.Listing.SEALED));
+                    var layers =
+                            new LinkedHashMap<>(
+                                    Map.of(
+                                            ResultLayer.newBuilder().setFolder(folder).build(),
+                                            manifest));
+                    copy(MergedResult.stored(layers), partial, _ -> leader);
+                    return manifest;
+                });
     }
 
     /// Makes a version's first copy, which is one tree with a manifest of its own.
     private void save(ResultRequest.Save save, Exchange leader) throws IOException {
-        Function<ResultLayer, ResultSource> sources = layer -> layer.getLocal() ? new NodeFolders(results, checkpoints) : leader;
-        create(save.getFolder(), partial -> {
-            SequencedMap<ResultLayer, ResultManifest> layers = list(save.getPlan(), sources);
-            boolean checkpoint = layers.firstEntry().getKey().getFolder().getKind() == ResultFolder.Kind.CHECKPOINT;
-            MergedResult merged = checkpoint ? MergedResult.checkpoint(layers) : MergedResult.visible(layers);
-            if (merged.items().isEmpty()) {
-                throw new ResultException(ResultException.Kind.GONE, "it has no file");
-            }
-            PartFolder copy = PartFolder.whole(partial);
-            copy(merged, Files.createDirectory(copy.outputs()), sources);
-            if (checkpoint && !list(save.getPlan(), sources).equals(layers)) {
-                throw new ResultException(ResultException.Kind.AWAY, "the job changed it while it was read");
-            }
-            return results.scan(copy, save.getFolder(), ResultRequest.Listing.SEALED);
-        });
+        Function<ResultLayer, ResultSource> sources =
+                layer -> layer.getLocal() ? new NodeFolders(results, checkpoints) : leader;
+        create(
+                save.getFolder(),
+                partial -> {
+                    SequencedMap<ResultLayer, ResultManifest> layers =
+                            list(save.getPlan(), sources);
+                    boolean checkpoint =
+                            layers.firstEntry().getKey().getFolder().getKind()
+                                    == ResultFolder.Kind.CHECKPOINT;
+                    MergedResult merged =
+                            checkpoint
+                                    ? MergedResult.checkpoint(layers)
+                                    : MergedResult.visible(layers);
+                    if (merged.items().isEmpty()) {
+                        throw new ResultException(ResultException.Kind.GONE, "it has no file");
+                    }
+                    PartFolder copy = PartFolder.whole(partial);
+                    copy(merged, Files.createDirectory(copy.outputs()), sources);
+                    if (checkpoint && !list(save.getPlan(), sources).equals(layers)) {
+                        throw new ResultException(
+                                ResultException.Kind.AWAY, "the job changed it while it was read");
+                    }
+                    return results.scan(copy, save.getFolder(), ResultRequest.Listing.SEALED);
+                });
     }
 
-    private static SequencedMap<ResultLayer, ResultManifest> list(ResultPlan plan, Function<ResultLayer, ResultSource> sources)
-            throws IOException {
+    private static SequencedMap<ResultLayer, ResultManifest> list(
+            ResultPlan plan, Function<ResultLayer, ResultSource> sources) throws IOException {
         var layers = new LinkedHashMap<ResultLayer, ResultManifest>();
         for (ResultLayer layer : plan.getLayersList()) {
-            layers.put(layer, sources.apply(layer).list(layer.getFolder(), ResultRequest.Listing.SEALED));
+            layers.put(
+                    layer,
+                    sources.apply(layer).list(layer.getFolder(), ResultRequest.Listing.SEALED));
         }
         return layers;
     }
 
-    private void copy(MergedResult merged, Path target, Function<ResultLayer, ResultSource> sources) throws IOException {
+    private void copy(MergedResult merged, Path target, Function<ResultLayer, ResultSource> sources)
+            throws IOException {
         DiskSpace disk = DiskSpace.of(target);
-        if (disk.totalBytes() > 0 && disk.freeBytes() - TreeCopy.bytes(merged.items()) < disk.totalBytes() / 5) {
+        if (disk.totalBytes() > 0
+                && disk.freeBytes() - TreeCopy.bytes(merged.items()) < disk.totalBytes() / 5) {
             throw new ResultException(
                     ResultException.Kind.NO_ROOM, "less than a fifth of its disk would stay free");
         }
@@ -149,7 +173,10 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
     private void check(ResultFolder folder) throws IOException {
         PartFolder part = results.existing(folder);
         Path manifest = part.manifest(folder.getAttempt());
-        ResultManifest sealed = Manifests.checked(folder, PartFolder.read(manifest).orElse(ResultManifest.getDefaultInstance()));
+        ResultManifest sealed =
+                Manifests.checked(
+                        folder,
+                        PartFolder.read(manifest).orElse(ResultManifest.getDefaultInstance()));
         // No file has been checked since then, so all are read.
         Files.setLastModifiedTime(manifest, FileTime.fromMillis(0));
         NodeResults.verify(part, manifest, sealed);
@@ -170,13 +197,16 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
             InputCopies.delete(part.outputs().resolveSibling(""));
         } else if (Files.exists(part.outputs())) {
             Trees.delete(part.outputs());
-            directories.deletions().note(part.outputs(), "the job's outputs", "as `stoker delete-outputs` asked");
+            directories
+                    .deletions()
+                    .note(part.outputs(), "the job's outputs", "as `stoker delete-outputs` asked");
         }
-        for (Path rest : List.of(
-                part.beside(),
-                part.note("start"),
-                part.manifest(folder.getAttempt()),
-                PartFolder.ofJob(directories, folder.getJobFolder(), "views"))) {
+        for (Path rest :
+                List.of(
+                        part.beside(),
+                        part.note("start"),
+                        part.manifest(folder.getAttempt()),
+                        PartFolder.ofJob(directories, folder.getJobFolder(), "views"))) {
             InputCopies.delete(rest);
         }
     }

@@ -33,14 +33,17 @@ final class ResultSteps {
 
     private ResultSteps() {}
 
-    private static StartingWorker worker(Launch launch, NodeInputs inputs, String step, String detail) {
+    private static StartingWorker worker(
+            Launch launch, NodeInputs inputs, String step, String detail) {
         var progress = new AtomicLong();
-        Runnable goesOn = () -> {
-            progress.incrementAndGet();
-            launch.start.step(step, detail, PAUSE_MILLIS, progress::get);
-        };
+        Runnable goesOn =
+                () -> {
+                    progress.incrementAndGet();
+                    launch.start.step(step, detail, PAUSE_MILLIS, progress::get);
+                };
         goesOn.run();
-        return new StartingWorker(launch.order, launch.directory, launch.user, inputs.controllers(), goesOn);
+        return new StartingWorker(
+                launch.order, launch.directory, launch.user, inputs.controllers(), goesOn);
     }
 
     private static boolean isSpare(Launch launch) {
@@ -75,7 +78,9 @@ final class ResultSteps {
 
         @Override
         public void setUp(Launch launch) throws IOException {
-            boolean resumes = !launch.order.recovery().path().isEmpty() || launch.job().checkpoint().resumes();
+            boolean resumes =
+                    !launch.order.recovery().path().isEmpty()
+                            || launch.job().checkpoint().resumes();
             if (resumes && launch.order.recovery().result().hasEarlierFiles()) {
                 new BesideCode(launch.directory).restore();
             }
@@ -97,22 +102,28 @@ final class ResultSteps {
             }
             var all = new LinkedHashSet<Path>();
             for (InputRules.Named one : named) {
-                Path folder = inputs.find(worker(launch, inputs, name(), one.version().text()), one.key());
+                Path folder =
+                        inputs.find(
+                                worker(launch, inputs, name(), one.version().text()), one.key());
                 launch.variables.put(one.variable(), folder.toString());
                 all.add(folder);
             }
             List<Path> folders = new ArrayList<>();
             for (long id : launch.job().inputs()) {
-                folders.add(inputs.find(worker(launch, inputs, name(), "the result of job " + id), id));
+                folders.add(
+                        inputs.find(worker(launch, inputs, name(), "the result of job " + id), id));
             }
             if (!folders.isEmpty()) {
                 launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
                 launch.variables.put(
-                        "STOKER_INPUT_DIRS", folders.stream().map(Path::toString).collect(Collectors.joining(":")));
+                        "STOKER_INPUT_DIRS",
+                        folders.stream().map(Path::toString).collect(Collectors.joining(":")));
             }
             all.addAll(folders);
             launch.inputs = List.copyOf(all);
-            if (launch.image.isEmpty() && !InputCopies.usedBy(launch.directory).isEmpty() && mounts.mountable()) {
+            if (launch.image.isEmpty()
+                    && !InputCopies.usedBy(launch.directory).isEmpty()
+                    && mounts.mountable()) {
                 Files.writeString(launch.directory.path().resolve(READ_ONLY), "");
             }
         }

@@ -68,7 +68,8 @@ public record JobSpecification(
         @Doc("empty for other users") Map<String, List<String>> matrix,
         @Doc("the names of further variables, whose values no route shows; empty for other users")
                 List<String> privateEnv,
-        @Doc("the versions of named results that it reads, by their keys") Map<String, String> namedInputs,
+        @Doc("the versions of named results that it reads, by their keys")
+                Map<String, String> namedInputs,
         @Doc("the name under which its result is saved") @Nullable String result) {
 
     public record WholeNodes(boolean gpus, long memoryPerCpuMib, long memoryPerGpuMib) {}

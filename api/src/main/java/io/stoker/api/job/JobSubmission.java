@@ -80,10 +80,12 @@ public record JobSubmission(
                 @AnyOf({String.class, String[].class})
                 @Nullable Object outputs,
         @Quantity @Nullable Object keepOutputs,
-        @Doc("named results as `KEY: [USER/]NAME[:VERSION]`; or `none` if its dependencies give only the order")
-        @AnyOf({String.class, Map.class})
-        @Nullable Object inputs,
-        @Doc("the name whose next version its result becomes when it completes") @Nullable String result,
+        @Doc(
+                        "named results as `KEY: [USER/]NAME[:VERSION]`; or `none` if its dependencies give only the order")
+                @AnyOf({String.class, Map.class})
+                @Nullable Object inputs,
+        @Doc("the name whose next version its result becomes when it completes")
+                @Nullable String result,
         @Nullable Timing time,
         @Doc("the same as `time.begin`") @Quantity @Nullable Object begin,
         @AnyOf({String.class, JobSubmission.Recurrence.class}) @Nullable Object schedule,

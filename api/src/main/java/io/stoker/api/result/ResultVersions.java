@@ -13,4 +13,5 @@ public record ResultVersions(
         String owner,
         @Doc("users, and queues after `queue:`") List<String> sharedWith,
         @Doc("how many it has") int versionCount,
-        @Doc("the newest first; in a list, only the one that its name alone means") List<ResultVersion> versions) {}
+        @Doc("the newest first; in a list, only the one that its name alone means")
+                List<ResultVersion> versions) {}

@@ -20,9 +20,13 @@ record NamedResultSteps(Client client, Draws draws) {
     /// @param last whether all are deleted, so that none keeps a node or a queue's storage
     void run(boolean last) {
         for (JobResult result : List.copyOf(client.state().results().values())) {
-            if (!last && draws.happens(0.05) && client.state().jobs().get(result.jobId()) instanceof Job job) {
+            if (!last
+                    && draws.happens(0.05)
+                    && client.state().jobs().get(result.jobId()) instanceof Job job) {
                 Provenance from = Provenance.ofRun(job.id(), job.spec(), result.current().number());
-                client.send(at -> new NamedResultCommand.SaveResult(at, new VersionName(result.user(), "model", 0), from));
+                client.send(at ->
+                        new NamedResultCommand.SaveResult(
+                                at, new VersionName(result.user(), "model", 0), from));
             }
         }
         for (NamedResult result : List.copyOf(client.state().namedResults().values())) {
@@ -37,15 +41,30 @@ record NamedResultSteps(Client client, Draws draws) {
     private void change(NamedResult result, Version version) {
         VersionName name = result.nameOf(version.number());
         List<Node> nodes = List.copyOf(client.state().nodes());
-        Place place = nodes.isEmpty() ? Place.STORE : new Place(nodes.get(draws.below(nodes.size())).id(), "");
+        Place place =
+                nodes.isEmpty()
+                        ? Place.STORE
+                        : new Place(nodes.get(draws.below(nodes.size())).id(), "");
         boolean yes = draws.happens(0.5);
         switch (draws.below(20)) {
-            case 0, 1, 2 -> client.send(at -> new NamedResultCommand.AddCopy(at, name, SEAL, yes ? place : Place.STORE));
-            case 3, 4 -> version.places().stream()
-                    .findFirst()
-                    .ifPresent(one -> client.send(at -> new NamedResultCommand.DropCopy(at, name, one, Client.BY)));
-            case 5, 10 -> client.send(at -> new NamedResultCommand.ReportCopyProblem(at, name, Client.BY, yes));
-            case 6, 8, 9 -> client.send(at -> new NamedResultCommand.ShareResult(at, result.nameOf(0), List.of("u1", "queue:default"), yes));
+            case 0, 1, 2 ->
+                    client.send(at ->
+                            new NamedResultCommand.AddCopy(
+                                    at, name, SEAL, yes ? place : Place.STORE));
+            case 3, 4 ->
+                    version.places().stream()
+                            .findFirst()
+                            .ifPresent(one ->
+                                    client.send(at ->
+                                            new NamedResultCommand.DropCopy(
+                                                    at, name, one, Client.BY)));
+            case 5, 10 ->
+                    client.send(at ->
+                            new NamedResultCommand.ReportCopyProblem(at, name, Client.BY, yes));
+            case 6, 8, 9 ->
+                    client.send(at ->
+                            new NamedResultCommand.ShareResult(
+                                    at, result.nameOf(0), List.of("u1", "queue:default"), yes));
             case 7 -> client.send(at -> new NamedResultCommand.DeleteResult(at, name));
             default -> {}
         }

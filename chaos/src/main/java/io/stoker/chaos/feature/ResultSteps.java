@@ -33,7 +33,8 @@ record ResultSteps(Client client, Draws draws) {
             if (last || result.current().outcome() != RunResult.Outcome.OPEN) {
                 result.parts().distinct().forEach(part -> keep(result.jobId(), part, last));
                 if (last || draws.happens(0.02)) {
-                    client.send(at -> new ResultCommand.AcceptPartial(at, result.jobId(), Client.BY));
+                    client.send(
+                            at -> new ResultCommand.AcceptPartial(at, result.jobId(), Client.BY));
                 }
             }
         }
@@ -42,9 +43,12 @@ record ResultSteps(Client client, Draws draws) {
     private void report(Worker worker) {
         RunningWorker key = worker.key();
         if (!worker.job().spec().inputs().isEmpty() && draws.happens(0.1)) {
-            client.send(at -> new ResultCommand.AwaitInput(at, key.jobId(), key.epoch(), Client.BY));
+            client.send(
+                    at -> new ResultCommand.AwaitInput(at, key.jobId(), key.epoch(), Client.BY));
         } else if (writes(worker) && draws.happens(0.5)) {
-            client.send(at -> new ResultCommand.ReportFiles(at, key.jobId(), key.epoch(), key.rank(), List.of()));
+            client.send(at ->
+                    new ResultCommand.ReportFiles(
+                            at, key.jobId(), key.epoch(), key.rank(), List.of()));
         }
     }
 
@@ -66,7 +70,9 @@ record ResultSteps(Client client, Draws draws) {
         if (last || draws.happens(0.02)) {
             client.send(at -> new ResultCommand.AddPlace(at, jobId, part.id(), Place.STORE));
         } else if (draws.happens(0.05)) {
-            client.send(at -> new ResultCommand.DropPlace(at, jobId, part.id(), part.id().origin(), Client.BY));
+            client.send(at ->
+                    new ResultCommand.DropPlace(
+                            at, jobId, part.id(), part.id().origin(), Client.BY));
         }
     }
 }

@@ -74,9 +74,7 @@ final class ClusterDraw {
                                 draw.uses(Feature.NAMED_RESOURCES, 0.5)
                                         ? ", resources: {efa: 2}"
                                         : "",
-                                draw.disksSurvive
-                                        ? ", disksSurvive: true"
-                                        : ""));
+                                draw.disksSurvive ? ", disksSurvive: true" : ""));
         add(
                 draw.has(Feature.SERVICES),
                 "services: {chat: {gpus: %s, memory: 8GiB, rightSize: true, replicas: {min: %s, max: 4, target: {rate: 8}}, load: {rates: [4, 30, 0, 14], step: 14m}}}"

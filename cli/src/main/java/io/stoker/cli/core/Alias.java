@@ -23,7 +23,7 @@ public record Alias(List<String> words, List<String> target, boolean optionsOnly
                     of("decision list", "decision"),
                     of("decision show", "decision"),
                     of("results", "result list"),
-of("schedules", "schedule list"),
+                    of("schedules", "schedule list"),
                     of("service set", "service scale"),
                     of("node list", "nodes"),
                     of("node show", "node"),

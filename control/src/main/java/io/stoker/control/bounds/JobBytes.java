@@ -35,7 +35,7 @@ public final class JobBytes {
                 job.dependencies().conditions().size()
                         + job.roles().size()
                         + job.inputs().size()
- + job.results().inputs().named().size() * 8L
+                        + job.results().inputs().named().size() * 8L
                         + job.array().map(array -> array.ranges().size()).orElse(0);
         for (FailureRules.Rule rule : job.failures().rules()) {
             entries += 1 + rule.exitCodes().size();

@@ -57,7 +57,7 @@ public final class Decider {
             case UserCommand c -> UserDecisions.decide(state, c);
             case SecretCommand c -> UserDecisions.decide(state, c);
             case ResultCommand c -> ResultDecisions.decide(state, c);
-case NamedResultCommand c -> NamedResultDecisions.decide(state, c);
+            case NamedResultCommand c -> NamedResultDecisions.decide(state, c);
             case Command.ScaleJob c -> ScaleDecisions.scale(state, c);
             case Command.SetDependencies c -> DependencyDecisions.set(state, c);
             case Command.EndPause c -> JobDecisions.endPause(state, c);

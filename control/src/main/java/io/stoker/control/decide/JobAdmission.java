@@ -49,7 +49,7 @@ public final class JobAdmission {
                     ReservationDecisions::refuses,
                     AllowedNodes::tooFew,
                     NodeSizing::sizeUnknown,
- NamedResultDecisions::refuses,
+                    NamedResultDecisions::refuses,
                     DependencyDecisions::unknown);
 
     private JobAdmission() {}

@@ -307,7 +307,9 @@ final class NodeDecisions {
         if (!PoolDecisions.isPool(state, c.by())) {
             return SuspendedResults.loss(state, node)
                     .map(why -> busy(node, why))
-                    .orElseGet(() -> Decision.done(NodeIdentity.remove(state, node.id(), c.by()), node.id()));
+                    .orElseGet(() ->
+                            Decision.done(
+                                    NodeIdentity.remove(state, node.id(), c.by()), node.id()));
         }
         return state.suspended().containsKey(node.id())
                 ? Decision.nothing("node %s is suspended already".formatted(node.spec().name()))

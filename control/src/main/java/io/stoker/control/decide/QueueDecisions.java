@@ -95,12 +95,21 @@ final class QueueDecisions {
         }
         Optional<NamedResult> stored =
                 state.namedResults().values().stream()
-                        .filter(one -> one.shown().stream().anyMatch(version -> version.from().queue().equals(c.name())))
+                        .filter(one ->
+                                one.shown().stream()
+                                        .anyMatch(
+                                                version -> version.from().queue().equals(c.name())))
                         .findFirst();
         if (stored.isPresent()) {
-            return inUse(c.name(), "result %s counts for its storage; delete that".formatted(stored.get().subject().id()));
+            return inUse(
+                    c.name(),
+                    "result %s counts for its storage; delete that"
+                            .formatted(stored.get().subject().id()));
         }
-        var events = new ArrayList<>(NamedResultDecisions.unshared(state, (NamedResult.QUEUE + c.name())::equals).toList());
+        var events =
+                new ArrayList<>(
+                        NamedResultDecisions.unshared(state, (NamedResult.QUEUE + c.name())::equals)
+                                .toList());
         events.add(new Event.QueueDeleted(c.name(), c.by()));
         return openedBy(state, c.name())
                 .map(below ->

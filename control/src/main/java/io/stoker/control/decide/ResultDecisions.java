@@ -50,7 +50,11 @@ final class ResultDecisions {
             case ResultCommand.AddPlace c ->
                     change(state, c.jobId(), c.part(), part -> withPlace(part, c.place()));
             case ResultCommand.DropPlace c ->
-                    change(state, c.jobId(), c.part(), part -> withoutPlace(part, c.place(), c.why()));
+                    change(
+                            state,
+                            c.jobId(),
+                            c.part(),
+                            part -> withoutPlace(part, c.place(), c.why()));
             case ResultCommand.AcceptPartial c -> accept(state, c.jobId());
             case ResultCommand.AwaitInput c -> await(state, c);
         };
@@ -58,9 +62,7 @@ final class ResultDecisions {
 
     private static Decision done(Stream<Event> changes) {
         List<Event> events = changes.toList();
-        return events.isEmpty()
-                ? Decision.nothing("no result changes")
-                : Decision.done(events, 0);
+        return events.isEmpty() ? Decision.nothing("no result changes") : Decision.done(events, 0);
     }
 
     private static Optional<Event> ifChanged(JobResult before, JobResult after) {
@@ -80,12 +82,17 @@ final class ResultDecisions {
         JobResult result = ResultEvolver.resultOf(state, job);
         int nodeId = attempt.at(rank).allocation().nodeId();
         Place disk = ResultEvolver.placeOf(state, nodeId);
-        JobResult next = result.withFiles(attempt.number(), disk, attempt.roster().rankOf(rank), inherited);
+        JobResult next =
+                result.withFiles(attempt.number(), disk, attempt.roster().rankOf(rank), inherited);
         if (state.node(nodeId) instanceof Node node && Place.hasOldAgent(node.spec())) {
             // It writes every run into the folder of the first.
             var id = new Part.Id(attempt.number(), disk);
-            next = next.withParts(part ->
-                    Optional.of(part.id().equals(id) ? PartBuilder.builder(part).run(1).build() : part));
+            next =
+                    next.withParts(part ->
+                            Optional.of(
+                                    part.id().equals(id)
+                                            ? PartBuilder.builder(part).run(1).build()
+                                            : part));
         }
         return ifChanged(result, next);
     }
@@ -185,7 +192,7 @@ final class ResultDecisions {
                 case Event.DependenciesChanged e -> affected.addAll(withTasks(state, e.jobId()));
                 case Event.NodeEvent e when changesDisks(state, e) -> affected.addAll(readers);
                 case NamedResultChanged _ -> affected.addAll(readers);
-case ResultChanged e when mayChangeWait(state, e.result()) ->
+                case ResultChanged e when mayChangeWait(state, e.result()) ->
                         affected.addAll(state.results().readersOf(state, e.result()));
                 default -> {}
             }
@@ -197,7 +204,8 @@ case ResultChanged e when mayChangeWait(state, e.result()) ->
     /// The many changes of results that are whole concern nobody, unless some job waits.
     private static boolean mayChangeWait(ClusterState state, JobResult result) {
         return state.results().isAnyAwaited()
-                || result.parts().anyMatch(part -> !part.isReadable(id -> ResultEvolver.isUp(state, id)));
+                || result.parts()
+                        .anyMatch(part -> !part.isReadable(id -> ResultEvolver.isUp(state, id)));
     }
 
     private static SortedSet<Long> withTasks(ClusterState state, long jobId) {
@@ -218,13 +226,18 @@ case ResultChanged e when mayChangeWait(state, e.result()) ->
                     Event.NodeRemoved _,
                     Event.NodeSuspended _ ->
                     state.results().on(event.nodeId()).findAny().isPresent()
- || state.namedResults().versions().anyMatch(one -> one.places().contains(new Place(event.nodeId(), "")));
+                            || state.namedResults()
+                                    .versions()
+                                    .anyMatch(one ->
+                                            one.places().contains(new Place(event.nodeId(), "")));
             default -> false;
         };
     }
 
     private static List<Event> fail(ClusterState state, Job job, String why) {
-        return JobDecisions.end(state, job, JobState.FAILED, Cause.USER_ERROR, CancelSource.OTHER, why).events();
+        return JobDecisions.end(
+                        state, job, JobState.FAILED, Cause.USER_ERROR, CancelSource.OTHER, why)
+                .events();
     }
 
     /// {@return what follows for one waiting job from the state of its inputs}

@@ -170,14 +170,20 @@ public final class StateMachine {
         List<Event> all = decision.events();
         for (Event event : decision.events()) {
             if (event instanceof Event.JobFinished e
-                    && NamedResultDecisions.ofFinished(state, e.jobId(), at).orElse(null) instanceof Event saved) {
+                    && NamedResultDecisions.ofFinished(state, e.jobId(), at).orElse(null)
+                            instanceof Event saved) {
                 all = new ArrayList<>(all);
                 add(at, List.of(saved), all);
             }
         }
         return all == decision.events()
                 ? decision
-                : new Decision(all, decision.rejection(), decision.subject(), decision.replayed(), decision.refused());
+                : new Decision(
+                        all,
+                        decision.rejection(),
+                        decision.subject(),
+                        decision.replayed(),
+                        decision.refused());
     }
 
     /// Lets jobs wait for inputs, or go on. A job that fails for a deleted one may release others.

@@ -59,8 +59,9 @@ record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
         state.users().values().stream()
                 .filter(guest -> owns(guest.name()) && !guest.name().equals(command.name()))
                 .forEach(guest -> events.add(deleted(guest.name())));
-        NamedResultDecisions.unshared(state, one -> !one.startsWith(NamedResult.QUEUE) && owns(one)).forEach(events::add);
-events.add(deleted(command.name()));
+        NamedResultDecisions.unshared(state, one -> !one.startsWith(NamedResult.QUEUE) && owns(one))
+                .forEach(events::add);
+        events.add(deleted(command.name()));
         return Decision.done(events, 0);
     }
 
@@ -104,7 +105,9 @@ events.add(deleted(command.name()));
         return state.namedResults().values().stream()
                 .filter(one -> owns(one.owner()) && !one.shown().isEmpty())
                 .findFirst()
-                .map(one -> "%s has the result %s; run `stoker result delete %2$s`".formatted(one.owner(), one.subject().id()));
+                .map(one ->
+                        "%s has the result %s; run `stoker result delete %2$s`"
+                                .formatted(one.owner(), one.subject().id()));
     }
 
     /// A queue without members is open to everybody.

@@ -373,7 +373,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobReleased _,
                     Event.JobResumed _,
                     InputAwaited _,
- NamedResultChanged _,
+                    NamedResultChanged _,
                     Event.PriorityChanged _,
                     Event.TimeLimitChanged _,
                     Event.QueueOfJobChanged _,

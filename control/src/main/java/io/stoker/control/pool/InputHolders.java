@@ -42,7 +42,9 @@ final class InputHolders {
     boolean keeps(PoolStep step, String node) {
         return steps.contains(step)
                 && (!state.namedResults().isEmpty()
- || state.nodeId(node).flatMap(id -> state.results().on(id).findAny()).isPresent())
+                        || state.nodeId(node)
+                                .flatMap(id -> state.results().on(id).findAny())
+                                .isPresent())
                 && readers().containsKey(node);
     }
 
@@ -100,14 +102,17 @@ final class InputHolders {
         }
         for (InputRules.Named input : InputRules.of(reader).named()) {
             NamedInputs.find(input, reader, state.namedResults()::named)
-                    .flatMap(one -> holder(one.places(), !one.isReadable(id -> ResultEvolver.isUp(state, id))))
+                    .flatMap(one ->
+                            holder(
+                                    one.places(),
+                                    !one.isReadable(id -> ResultEvolver.isUp(state, id))))
                     .ifPresent(nodes::add);
         }
         return List.copyOf(nodes);
     }
 
     private Optional<String> holder(List<Place> places, boolean missing) {
- if (!places.stream().allMatch(Place::isNodeDisk)) {
+        if (!places.stream().allMatch(Place::isNodeDisk)) {
             return Optional.empty();
         }
         return places.stream()

@@ -287,7 +287,10 @@ final class PoolStep {
         if (!names.isEmpty()) {
             int before = status().target();
             names.forEach(this::startResume);
-            decided(before, 0, "job %d waits for an input".formatted(readers.get(names.getFirst())));
+            decided(
+                    before,
+                    0,
+                    "job %d waits for an input".formatted(readers.get(names.getFirst())));
         }
     }
 

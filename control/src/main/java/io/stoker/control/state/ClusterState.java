@@ -139,8 +139,8 @@ public final class ClusterState {
                     notifications,
                     deferredDrains,
                     userIds,
- results,
- namedResults);
+                    results,
+                    namedResults);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel;
@@ -514,10 +514,10 @@ public final class ClusterState {
     }
 
     public NamedResultTable namedResults() {
- return namedResults;
- }
+        return namedResults;
+    }
 
- public SecretTable secrets() {
+    public SecretTable secrets() {
         return secrets;
     }
 

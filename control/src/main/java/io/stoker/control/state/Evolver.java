@@ -72,7 +72,7 @@ public final class Evolver {
             case Event.UsageChanged e -> state.tokenUsage.evolve(state, e);
             case ResultChanged e -> ResultEvolver.changed(state, e.result());
             case NamedResultChanged e -> state.namedResults.changed(state, e.result());
-case SecretEvent e -> state.secrets.evolve(state, e);
+            case SecretEvent e -> state.secrets.evolve(state, e);
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);
             case PriceEvent.RateSet e -> state.rates.evolve(state, e);

@@ -28,7 +28,10 @@ public final class NamedResultTable extends ResourceTable<String, NamedResult> {
     private void count(ClusterState state, NamedResult result, int sign) {
         versions += sign * result.shown().size();
         for (Version one : result.versions()) {
-            state.scheduling.running().tenants().checkpoints(one.from().queue(), sign * one.storedBytes());
+            state.scheduling
+                    .running()
+                    .tenants()
+                    .checkpoints(one.from().queue(), sign * one.storedBytes());
         }
     }
 

@@ -51,7 +51,10 @@ public final class ResultEvolver {
             // The history still names the nodes of files that have not moved.
             state.results.values().stream()
                     .filter(one -> state.jobs.get(one.jobId()) == null)
-                    .filter(one -> one.parts().allMatch(part -> List.of(part.id().origin()).containsAll(part.places())))
+                    .filter(one ->
+                            one.parts()
+                                    .allMatch(part ->
+                                            List.of(part.id().origin()).containsAll(part.places())))
                     .filter(one -> state.results.readersOf(state, one).isEmpty())
                     .findFirst()
                     .ifPresent(oldest -> state.results.remove(oldest.jobId()));
@@ -105,7 +108,8 @@ public final class ResultEvolver {
 
     private static void beginRun(ClusterState state, Job job, boolean resumes) {
         // A worker that is still stopping may report its files later.
-        boolean mayHaveFiles = state.results.containsKey(job.id) || (job.holds() && keepsResults(state, job.spec));
+        boolean mayHaveFiles =
+                state.results.containsKey(job.id) || (job.holds() && keepsResults(state, job.spec));
         if (mayHaveFiles && job.tasks == null) {
             JobResult result = resultOf(state, job);
             List<Part> parts =
@@ -123,7 +127,10 @@ public final class ResultEvolver {
     /// {@return a new job, which remembers what its dependencies mean for its inputs}
     static JobSpec submitted(ClusterState state, JobSpec asked) {
         // The run of a schedule gets the versions that are the newest now.
-        JobSpec job = InputRules.of(asked).named().isEmpty() ? asked : NamedInputs.fixed(asked, state.namedResults::named);
+        JobSpec job =
+                InputRules.of(asked).named().isEmpty()
+                        ? asked
+                        : NamedInputs.fixed(asked, state.namedResults::named);
         return !job.inputs().isEmpty() && keepsResults(state, job) ? InputRules.bound(job) : job;
     }
 
@@ -155,20 +162,23 @@ public final class ResultEvolver {
     }
 
     static void awaited(ClusterState state, Job job, long input) {
-        JobEvolver.respecify(state, job, InputRules.of(job.spec).withAwaited(input).applyTo(job.spec));
+        JobEvolver.respecify(
+                state, job, InputRules.of(job.spec).withAwaited(input).applyTo(job.spec));
         state.results.refreshReader(job);
     }
 
     /// Gives the jobs of release 0.5.0 their records. Called before the state has the level.
     static void levelRises(ClusterState state, int level) {
-        if (state.has(ClusterFeature.SEALED_RESULTS) || !ClusterFeature.SEALED_RESULTS.isOn(level)) {
+        if (state.has(ClusterFeature.SEALED_RESULTS)
+                || !ClusterFeature.SEALED_RESULTS.isOn(level)) {
             return;
         }
         state.jobs.forEach(job -> {
             if (JobInputs.hasOutputs(job.spec)) {
                 JobResult result =
                         AssumedResult.of(job.image(List.of()), id -> placeOf(state, id))
-                                .withParts(part -> Optional.of(part).filter(_ -> exists(state, part)));
+                                .withParts(
+                                        part -> Optional.of(part).filter(_ -> exists(state, part)));
                 if (result.hasFiles()) {
                     state.results.store(state, result);
                 }

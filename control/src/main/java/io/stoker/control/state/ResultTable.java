@@ -53,7 +53,8 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
             nodesOf(old)
                     .forEach(node ->
                             byNode.computeIfPresent(
-                                    node, (_, jobs) -> jobs.remove(id) && jobs.isEmpty() ? null : jobs));
+                                    node,
+                                    (_, jobs) -> jobs.remove(id) && jobs.isEmpty() ? null : jobs));
             ids.remove(id);
             super.remove(id);
         }
@@ -70,22 +71,26 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
 
     /// {@return a job whose result has a part only on this node, which still answers}
     public Optional<Long> onlyOn(ClusterState state, Node node) {
-        if (node.state == NodeState.LOST || !byNode.containsKey(node.id) && state.namedResults.isEmpty()) {
+        if (node.state == NodeState.LOST
+                || !byNode.containsKey(node.id) && state.namedResults.isEmpty()) {
             return Optional.empty();
         }
         Set<String> leaving = LeavingNodes.of(state.pools.values(), state.decommissions.values());
         IntPredicate stays =
-                id -> state.node(id) instanceof Node other
-                        && other.state == NodeState.UP
-                        && !leaving.contains(other.spec.name());
+                id ->
+                        state.node(id) instanceof Node other
+                                && other.state == NodeState.UP
+                                && !leaving.contains(other.spec.name());
         return on(node.id)
                 .filter(result -> result.parts().anyMatch(part -> part.dependsOn(node.id, stays)))
                 .map(JobResult::jobId)
                 .findFirst()
-                .or(() -> state.namedResults.versions()
-                        .filter(version -> version.dependsOn(node.id, stays))
-                        .map(version -> version.from().jobId())
-                        .findFirst());
+                .or(() ->
+                        state.namedResults
+                                .versions()
+                                .filter(version -> version.dependsOn(node.id, stays))
+                                .map(version -> version.from().jobId())
+                                .findFirst());
     }
 
     private Stream<JobResult> records(Collection<Long> jobs) {
@@ -128,7 +133,7 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
 
     /// {@return whether a command can have consequences for a job's inputs}
     public boolean mayDelayReaders(ClusterState state) {
- return !readers.isEmpty() && !(isEmpty() && state.namedResults.isEmpty());
+        return !readers.isEmpty() && !(isEmpty() && state.namedResults.isEmpty());
     }
 
     void refreshReader(Job job) {

@@ -23,10 +23,17 @@ class NamedResultsIT {
     }
 
     private static void awaitCopies(SeparateNodes cluster, String name, String... places) {
-        TestWaits.await().untilAsserted(() ->
-                assertThat(JsonReader.read(cluster.run("result", name, "-o", "json")).at("versions").items().getFirst().at("copies").items())
-                        .extracting(Json::text)
-                        .containsExactlyInAnyOrder(places));
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThat(
+                                        JsonReader.read(cluster.run("result", name, "-o", "json"))
+                                                .at("versions")
+                                                .items()
+                                                .getFirst()
+                                                .at("copies")
+                                                .items())
+                                .extracting(Json::text)
+                                .containsExactlyInAnyOrder(places));
     }
 
     private List<Path> weights(String node) throws IOException {
@@ -38,32 +45,45 @@ class NamedResultsIT {
     @Test
     void aColleagueServesAModelWhoseNodeIsGone() throws IOException {
         try (var cluster = new SeparateNodes(folder, settings -> settings, "n1")) {
-            String train = cluster.submit("name: train; user: ada", "echo good > $STOKER_OUTPUT_DIR/weights");
+            String train =
+                    cluster.submit(
+                            "name: train; user: ada", "echo good > $STOKER_OUTPUT_DIR/weights");
             cluster.end(train);
-            assertThat(cluster.run("result", "save", train, "model")).contains("Saved ada/model:1 (1 file, 5 B).");
+            assertThat(cluster.run("result", "save", train, "model"))
+                    .contains("Saved ada/model:1 (1 file, 5 B).");
 
             cluster.run("decommission", "--no-wait", "n1");
-            TestWaits.await().untilAsserted(() -> assertThat(cluster.shell().run("result", "ada/model").err()).contains("no other node is up"));
+            TestWaits.await()
+                    .untilAsserted(() ->
+                            assertThat(cluster.shell().run("result", "ada/model").err())
+                                    .contains("no other node is up"));
             cluster.start("n2");
             awaitCopies(cluster, "ada/model", "n2");
             assertThat(cluster.run("nodes", "-o", "name")).doesNotContain("n1");
 
-            Path service = Files.writeString(folder.resolve("service.yaml"), """
-                    kind: Service
-                    name: chat
-                    user: bob
-                    drain: 0s
-                    inputs: {model: ada/model}
-                    run: |
-                      cd $STOKER_INPUT_MODEL; echo "serves $(cat weights)"
-                      exec python3 -m http.server --bind 127.0.0.1 $PORT
-                    """);
-            assertThat(cluster.shell().run("submit", service.toString()).err()).contains("no result ada/model that bob may read");
-            assertThat(cluster.run("result", "share", "ada/model", "--with", "bob")).contains("shared with bob");
+            Path service =
+                    Files.writeString(
+                            folder.resolve("service.yaml"),
+                            """
+                            kind: Service
+                            name: chat
+                            user: bob
+                            drain: 0s
+                            inputs: {model: ada/model}
+                            run: |
+                              cd $STOKER_INPUT_MODEL; echo "serves $(cat weights)"
+                              exec python3 -m http.server --bind 127.0.0.1 $PORT
+                            """);
+            assertThat(cluster.shell().run("submit", service.toString()).err())
+                    .contains("no result ada/model that bob may read");
+            assertThat(cluster.run("result", "share", "ada/model", "--with", "bob"))
+                    .contains("shared with bob");
             cluster.run("submit", service.toString());
             cluster.awaitText("serves good", "logs", Long.toString(Long.parseLong(train) + 1));
-            assertThat(cluster.run("service", "show", "chat", "-o", "json")).contains("ada/model:1");
-            assertThat(cluster.shell().run("result", "delete", "ada/model").err()).contains("service chat reads ada/model");
+            assertThat(cluster.run("service", "show", "chat", "-o", "json"))
+                    .contains("ada/model:1");
+            assertThat(cluster.shell().run("result", "delete", "ada/model").err())
+                    .contains("service chat reads ada/model");
             assertThat(cluster.run("results")).contains("model", "ada", "ready", "bob");
         }
     }
@@ -71,36 +91,54 @@ class NamedResultsIT {
     @Test
     void aDamagedCopyIsReplacedAndADeletedVersionLeavesNoFile() throws IOException {
         try (var cluster = new SeparateNodes(folder, settings -> settings, "n1", "n2")) {
-            cluster.end(cluster.submit("result: model; workers: 2; gpus: 2", "cd $STOKER_OUTPUT_DIR; echo good > weights; echo > r$STOKER_RANK"));
+            cluster.end(
+                    cluster.submit(
+                            "result: model; workers: 2; gpus: 2",
+                            "cd $STOKER_OUTPUT_DIR; echo good > weights; echo > r$STOKER_RANK"));
             cluster.run("cp", "result:model", "got");
-            assertThat(folder.resolve("got").toFile().list()).containsExactlyInAnyOrder("weights", "r0", "r1");
+            assertThat(folder.resolve("got").toFile().list())
+                    .containsExactlyInAnyOrder("weights", "r0", "r1");
             awaitCopies(cluster, "model", "n1", "n2");
 
             Files.writeString(weights("n2").getFirst(), "evil\n");
-            String reader = cluster.submit("inputs: {base: model}; result: model; " + on("n2"), "cp $STOKER_INPUT_BASE/weights $STOKER_OUTPUT_DIR/tuned");
+            String reader =
+                    cluster.submit(
+                            "inputs: {base: model}; result: model; " + on("n2"),
+                            "cp $STOKER_INPUT_BASE/weights $STOKER_OUTPUT_DIR/tuned");
             assertThat(cluster.end(reader)).isEqualTo("COMPLETED");
             cluster.run("cp", "result:model:2", "second");
             assertThat(folder.resolve("second/tuned")).hasContent("good");
             awaitCopies(cluster, "model:1", "n1", "n2");
             awaitCopies(cluster, "model:2", "n1", "n2");
-            assertThat(cluster.run("result", "model")).containsPattern("job %s .*read .*/model:1".formatted(reader));
+            assertThat(cluster.run("result", "model"))
+                    .containsPattern("job %s .*read .*/model:1".formatted(reader));
 
             cluster.run("result", "delete", "model");
             TestWaits.await().until(() -> weights("n1").isEmpty() && weights("n2").isEmpty());
             cluster.end(cluster.submit("result: model", "true"));
-            assertThat(cluster.shell().run("cp", "result:model", "none").err()).contains("model:3 has no files");
+            assertThat(cluster.shell().run("cp", "result:model", "none").err())
+                    .contains("model:3 has no files");
         }
     }
 
     @Test
     void aCheckpointGetsIntoTheStoreAndANodeFetchesItOnceForAllUsers() throws IOException {
         Path store = Files.createDirectory(folder.resolve("store"));
-        try (var cluster = new SeparateNodes(folder, all -> all.with(Setting.RESULT_STORE, store.toString(), "test"), "n1")) {
-            String job = cluster.submit("user: ada", """
-                    d=$STOKER_CHECKPOINT_DIR/step-7; mkdir $d; echo good > $d/weights
-                    stoker-notify checkpoint --step 7 --path $d; sleep 600""");
+        try (var cluster =
+                new SeparateNodes(
+                        folder,
+                        all -> all.with(Setting.RESULT_STORE, store.toString(), "test"),
+                        "n1")) {
+            String job =
+                    cluster.submit(
+                            "user: ada",
+                            """
+                            d=$STOKER_CHECKPOINT_DIR/step-7; mkdir $d; echo good > $d/weights
+                            stoker-notify checkpoint --step 7 --path $d; sleep 600\
+                            """);
             cluster.awaitText("step 7", "job", job);
-            assertThat(cluster.shell().run("result", "save", job, "model").err()).contains("once it has ended");
+            assertThat(cluster.shell().run("result", "save", job, "model").err())
+                    .contains("once it has ended");
             cluster.run("result", "save", job, "model", "--checkpoint");
             awaitCopies(cluster, "ada/model", "n1", "resultStore");
             cluster.run("result", "share", "ada/model", "--with", "queue:default");
@@ -110,13 +148,15 @@ class NamedResultsIT {
             cluster.start("n2");
 
             String reads = "grep -x good $STOKER_INPUT_MODEL/weights";
-            assertThat(cluster.end(cluster.submit("user: bob; inputs: {model: ada/model}", reads))).isEqualTo("COMPLETED");
+            assertThat(cluster.end(cluster.submit("user: bob; inputs: {model: ada/model}", reads)))
+                    .isEqualTo("COMPLETED");
             try (Stream<Path> objects = Files.walk(store)) {
                 for (Path object : objects.filter(one -> one.endsWith("0")).toList()) {
                     Files.delete(object);
                 }
             }
-            assertThat(cluster.end(cluster.submit("user: cy; inputs: {model: ada/model}", reads))).isEqualTo("COMPLETED");
+            assertThat(cluster.end(cluster.submit("user: cy; inputs: {model: ada/model}", reads)))
+                    .isEqualTo("COMPLETED");
         }
     }
 }

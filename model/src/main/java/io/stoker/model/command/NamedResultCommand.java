@@ -16,7 +16,8 @@ public sealed interface NamedResultCommand extends Command {
 
     /// @param with users, and queues after `queue:`
     /// @param shares whether they gain access, or lose it
-    record ShareResult(long at, VersionName name, List<String> with, boolean shares) implements NamedResultCommand {
+    record ShareResult(long at, VersionName name, List<String> with, boolean shares)
+            implements NamedResultCommand {
         public ShareResult {
             with = List.copyOf(with);
         }
@@ -25,12 +26,15 @@ public sealed interface NamedResultCommand extends Command {
     record DeleteResult(long at, VersionName name) implements NamedResultCommand {}
 
     /// Says that a disk has a whole copy. The first one seals the version.
-    record AddCopy(long at, VersionName name, Part.Seal seal, Place place) implements NamedResultCommand {}
+    record AddCopy(long at, VersionName name, Part.Seal seal, Place place)
+            implements NamedResultCommand {}
 
-    record DropCopy(long at, VersionName name, Place place, String why) implements NamedResultCommand {}
+    record DropCopy(long at, VersionName name, Place place, String why)
+            implements NamedResultCommand {}
 
     /// Says why no copy could be made.
     ///
     /// @param isFinal whether the files to be saved are gone
-    record ReportCopyProblem(long at, VersionName name, String why, boolean isFinal) implements NamedResultCommand {}
+    record ReportCopyProblem(long at, VersionName name, String why, boolean isFinal)
+            implements NamedResultCommand {}
 }

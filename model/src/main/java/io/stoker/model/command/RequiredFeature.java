@@ -54,12 +54,12 @@ public final class RequiredFeature {
             case ServiceCommand.PutService c when c.spec().route().options().repeatsAll() ->
                     ClusterFeature.NAMED_ROUTE_RETRIES;
             case NamedResultCommand.AddCopy _,
- NamedResultCommand.DeleteResult _,
- NamedResultCommand.DropCopy _,
- NamedResultCommand.ReportCopyProblem _,
- NamedResultCommand.SaveResult _,
- NamedResultCommand.ShareResult _,
- ResultCommand.AcceptPartial _,
+                    NamedResultCommand.DeleteResult _,
+                    NamedResultCommand.DropCopy _,
+                    NamedResultCommand.ReportCopyProblem _,
+                    NamedResultCommand.SaveResult _,
+                    NamedResultCommand.ShareResult _,
+                    ResultCommand.AcceptPartial _,
                     ResultCommand.AddPlace _,
                     ResultCommand.AwaitInput _,
                     ResultCommand.DropPlace _,

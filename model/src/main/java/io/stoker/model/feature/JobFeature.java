@@ -47,7 +47,10 @@ public enum JobFeature {
     INPUTS("dependencies", field(job -> !job.inputs().isEmpty()), Capability.RESULTS),
     OUTPUTS("outputs", field(job -> job.results().concernsOutputs()), Capability.RESULTS),
     RESULT("result", field(job -> !job.results().name().isEmpty()), Capability.NAMED_RESULTS),
-    NAMED_INPUTS("inputs", field(job -> !job.results().inputs().named().isEmpty()), Capability.NAMED_RESULTS),
+    NAMED_INPUTS(
+            "inputs",
+            field(job -> !job.results().inputs().named().isEmpty()),
+            Capability.NAMED_RESULTS),
     MAP("map", field(JobFeature::mapsInputs), Capability.MAP),
     LOST_AFTER(
             "retries.lostAfter",

@@ -71,14 +71,15 @@ public record Pool(PoolSpec spec, long version, PoolStatus status) implements Re
                 .orElse(0);
     }
 
-    /// {@return what an administrator can type to bring up one of its nodes} The minimum is
-    /// filled in the order of the names.
+    /// {@return what an administrator can type to bring up one of its nodes} The minimum is filled
+    /// in the order of the names.
     public String commandToResume(String node) {
         int place = placeOf(node);
         long later = status.members().stream().filter(one -> placeOf(one.node()) > place).count();
         return place > spec.max()
                 ? "stoker pool update %s --min %d --max %2$d".formatted(name(), place)
-                : "stoker pool update %s --min %d".formatted(name(), Math.min(spec.max(), place + later));
+                : "stoker pool update %s --min %d"
+                        .formatted(name(), Math.min(spec.max(), place + later));
     }
 
     /// {@return the smallest maximum that allows a node; 0 if none does}

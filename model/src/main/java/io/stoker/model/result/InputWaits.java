@@ -32,14 +32,17 @@ public final class InputWaits {
 
         @Override
         public String message() {
-            return "waits for a copy of %1$s; `stoker result %1$s` shows where it is".formatted(version);
+            return "waits for a copy of %1$s; `stoker result %1$s` shows where it is"
+                    .formatted(version);
         }
     }
 
     public static Optional<PendingReason> waitReason(JobSpec job) {
         long awaited = InputRules.of(job).awaited();
         if (awaited < 0) {
-            return Optional.of(new NoCopy(InputRules.of(job).named().get((int) (-awaited - 1)).version().text()));
+            return Optional.of(
+                    new NoCopy(
+                            InputRules.of(job).named().get((int) (-awaited - 1)).version().text()));
         }
         return awaited == 0 ? Optional.empty() : Optional.of(new Unavailable(awaited));
     }

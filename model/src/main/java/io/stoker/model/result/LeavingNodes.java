@@ -13,7 +13,8 @@ public final class LeavingNodes {
     private LeavingNodes() {}
 
     /// {@return their names}
-    public static SortedSet<String> of(Collection<Pool> pools, Collection<Decommission> decommissions) {
+    public static SortedSet<String> of(
+            Collection<Pool> pools, Collection<Decommission> decommissions) {
         var names = new TreeSet<String>();
         decommissions.forEach(one -> names.add(one.node()));
         for (Pool pool : pools) {
@@ -24,7 +25,9 @@ public final class LeavingNodes {
     }
 
     /// {@return those of them whose results have to move first}
-    public static SortedSet<String> losingDisks(Collection<Pool> pools, Collection<Decommission> decommissions) {
-        return of(pools.stream().filter(pool -> !pool.spec().disksSurvive()).toList(), decommissions);
+    public static SortedSet<String> losingDisks(
+            Collection<Pool> pools, Collection<Decommission> decommissions) {
+        return of(
+                pools.stream().filter(pool -> !pool.spec().disksSurvive()).toList(), decommissions);
     }
 }

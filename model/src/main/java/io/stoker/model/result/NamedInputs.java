@@ -32,21 +32,31 @@ public final class NamedInputs {
         var named = new ArrayList<InputRules.Named>();
         for (InputRules.Named one : rules.named()) {
             VersionName name = one.version().of(job.user());
-            int number = results.apply(name.id()).flatMap(result -> result.version(name.number())).map(Version::number).orElse(name.number());
+            int number =
+                    results.apply(name.id())
+                            .flatMap(result -> result.version(name.number()))
+                            .map(Version::number)
+                            .orElse(name.number());
             named.add(new InputRules.Named(one.key(), name.withNumber(number)));
         }
         return InputRulesBuilder.builder(rules).named(named).build().applyTo(job);
     }
 
     /// {@return its version, if the job may read it}
-    public static Optional<Version> find(InputRules.Named input, JobSpec reader, Function<String, Optional<NamedResult>> results) {
+    public static Optional<Version> find(
+            InputRules.Named input,
+            JobSpec reader,
+            Function<String, Optional<NamedResult>> results) {
         return results.apply(input.version().of(reader.user()).id())
                 .filter(result -> result.isOpenTo(reader))
                 .flatMap(result -> result.version(input.version().number()));
     }
 
     /// {@return why the job cannot have it}
-    public static Optional<String> refusal(InputRules.Named input, JobSpec reader, Function<String, Optional<NamedResult>> results) {
+    public static Optional<String> refusal(
+            InputRules.Named input,
+            JobSpec reader,
+            Function<String, Optional<NamedResult>> results) {
         Optional<Version> found = find(input, reader, results);
         String name = input.version().of(reader.user()).text();
         return found.isEmpty()
@@ -54,6 +64,8 @@ public final class NamedInputs {
                         "inputs: %s: there is no result %s that %s may read in queue %s; `stoker results` lists yours, and `stoker result share` opens one"
                                 .formatted(input.key(), name, reader.user(), reader.queue()))
                 : found.filter(Version::isFailed)
-                        .map(one -> "inputs: %s: %s has no files: %s; name another version".formatted(input.key(), name, one.problem()));
+                        .map(one ->
+                                "inputs: %s: %s has no files: %s; name another version"
+                                        .formatted(input.key(), name, one.problem()));
     }
 }

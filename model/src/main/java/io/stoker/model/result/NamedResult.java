@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /// @param lastNumber of the newest version that it has ever had
 /// @param versions the oldest first
 @RecordBuilder
-public record NamedResult(String owner, String name, List<String> sharedWith, int lastNumber, List<Version> versions)
+public record NamedResult(
+        String owner, String name, List<String> sharedWith, int lastNumber, List<Version> versions)
         implements Resource {
 
     public static final String KIND = "result";
@@ -53,14 +54,19 @@ public record NamedResult(String owner, String name, List<String> sharedWith, in
     public Optional<Version> version(int number) {
         List<Version> newestFirst = shown().reversed();
         return newestFirst.stream()
-                .filter(one -> number == 0 ? !one.isFailed() || !one.seal().equals(Part.Seal.NONE) : one.number() == number)
+                .filter(one ->
+                        number == 0
+                                ? !one.isFailed() || !one.seal().equals(Part.Seal.NONE)
+                                : one.number() == number)
                 .findFirst()
                 .or(() -> newestFirst.stream().filter(_ -> number == 0).findFirst());
     }
 
     /// {@return the queues that it is shared with}
     public Stream<String> queues() {
-        return sharedWith.stream().filter(one -> one.startsWith(QUEUE)).map(one -> one.substring(QUEUE.length()));
+        return sharedWith.stream()
+                .filter(one -> one.startsWith(QUEUE))
+                .map(one -> one.substring(QUEUE.length()));
     }
 
     public boolean names(String user) {
@@ -68,7 +74,8 @@ public record NamedResult(String owner, String name, List<String> sharedWith, in
     }
 
     public boolean isOpenTo(JobSpec reader) {
-        return names(reader.user()) || queues().anyMatch(QueuePath.upward(reader.queue())::contains);
+        return names(reader.user())
+                || queues().anyMatch(QueuePath.upward(reader.queue())::contains);
     }
 
     public NamedResult withSharedWith(List<String> value) {
@@ -76,7 +83,15 @@ public record NamedResult(String owner, String name, List<String> sharedWith, in
     }
 
     public NamedResult withNext(long at, Provenance from) {
-        var next = new Version(lastNumber + 1, at, from, Version.State.SAVING, Part.Seal.NONE, List.of(), "");
+        var next =
+                new Version(
+                        lastNumber + 1,
+                        at,
+                        from,
+                        Version.State.SAVING,
+                        Part.Seal.NONE,
+                        List.of(),
+                        "");
         return NamedResultBuilder.builder(this)
                 .lastNumber(next.number())
                 .versions(Stream.concat(versions.stream(), Stream.of(next)).toList())
@@ -88,10 +103,16 @@ public record NamedResult(String owner, String name, List<String> sharedWith, in
     /// @param number 0 for all
     public NamedResult with(int number, UnaryOperator<Version> change) {
         return NamedResultBuilder.builder(this)
-                .versions(versions.stream()
-                        .map(one -> number == 0 || one.number() == number ? change.apply(one) : one)
-                        .filter(one -> one.state() != Version.State.DELETED || !one.places().isEmpty())
-                        .toList())
+                .versions(
+                        versions.stream()
+                                .map(one ->
+                                        number == 0 || one.number() == number
+                                                ? change.apply(one)
+                                                : one)
+                                .filter(one ->
+                                        one.state() != Version.State.DELETED
+                                                || !one.places().isEmpty())
+                                .toList())
                 .build();
     }
 }

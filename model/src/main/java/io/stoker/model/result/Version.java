@@ -10,7 +10,14 @@ import java.util.function.IntPredicate;
 /// @param places nodes' own disks, and the store
 /// @param problem why it lacks a copy; empty if nothing has failed
 @RecordBuilder
-public record Version(int number, long savedAt, Provenance from, State state, Part.Seal seal, List<Place> places, String problem) {
+public record Version(
+        int number,
+        long savedAt,
+        Provenance from,
+        State state,
+        Part.Seal seal,
+        List<Place> places,
+        String problem) {
 
     public enum State {
         /// Its first copy is being made.

@@ -19,16 +19,27 @@ public final class NamedResultCodec {
     public static NamedResultCommandRecord.Builder encode(NamedResultCommand command) {
         VersionName name = command.name();
         NamedResultCommandRecord.Builder record =
-                NamedResultCommandRecord.newBuilder().setOwner(name.owner()).setName(name.name()).setNumber(name.number());
+                NamedResultCommandRecord.newBuilder()
+                        .setOwner(name.owner())
+                        .setName(name.name())
+                        .setNumber(name.number());
         return switch (command) {
             case NamedResultCommand.SaveResult c -> record.setSave(encode(c.from()));
             case NamedResultCommand.ShareResult c ->
-                    record.setShare(NamedResultCommandRecord.Share.newBuilder().addAllWith(c.with()).setShares(c.shares()));
+                    record.setShare(
+                            NamedResultCommandRecord.Share.newBuilder()
+                                    .addAllWith(c.with())
+                                    .setShares(c.shares()));
             case NamedResultCommand.DeleteResult _ -> record.setDelete(true);
-            case NamedResultCommand.AddCopy c -> record.setAddCopy(copy(c.place()).setSeal(ResultCodec.encode(c.seal())));
-            case NamedResultCommand.DropCopy c -> record.setDropCopy(copy(c.place()).setWhy(c.why()));
+            case NamedResultCommand.AddCopy c ->
+                    record.setAddCopy(copy(c.place()).setSeal(ResultCodec.encode(c.seal())));
+            case NamedResultCommand.DropCopy c ->
+                    record.setDropCopy(copy(c.place()).setWhy(c.why()));
             case NamedResultCommand.ReportCopyProblem c ->
-                    record.setProblem(NamedResultCommandRecord.Problem.newBuilder().setWhy(c.why()).setIsFinal(c.isFinal()));
+                    record.setProblem(
+                            NamedResultCommandRecord.Problem.newBuilder()
+                                    .setWhy(c.why())
+                                    .setIsFinal(c.isFinal()));
         };
     }
 
@@ -40,16 +51,34 @@ public final class NamedResultCodec {
         var name = new VersionName(record.getOwner(), record.getName(), record.getNumber());
         return switch (record.getCommandCase()) {
             case SAVE -> new NamedResultCommand.SaveResult(at, name, decode(record.getSave()));
-            case SHARE -> new NamedResultCommand.ShareResult(at, name, record.getShare().getWithList(), record.getShare().getShares());
+            case SHARE ->
+                    new NamedResultCommand.ShareResult(
+                            at,
+                            name,
+                            record.getShare().getWithList(),
+                            record.getShare().getShares());
             case DELETE -> new NamedResultCommand.DeleteResult(at, name);
             case ADD_COPY ->
                     new NamedResultCommand.AddCopy(
-                            at, name, ResultCodec.decode(record.getAddCopy().getSeal()), ResultCodec.decode(record.getAddCopy().getPlace()));
+                            at,
+                            name,
+                            ResultCodec.decode(record.getAddCopy().getSeal()),
+                            ResultCodec.decode(record.getAddCopy().getPlace()));
             case DROP_COPY ->
-                    new NamedResultCommand.DropCopy(at, name, ResultCodec.decode(record.getDropCopy().getPlace()), record.getDropCopy().getWhy());
+                    new NamedResultCommand.DropCopy(
+                            at,
+                            name,
+                            ResultCodec.decode(record.getDropCopy().getPlace()),
+                            record.getDropCopy().getWhy());
             case PROBLEM ->
-                    new NamedResultCommand.ReportCopyProblem(at, name, record.getProblem().getWhy(), record.getProblem().getIsFinal());
-            case COMMAND_NOT_SET -> throw new IllegalArgumentException("a named result's command of an unknown kind");
+                    new NamedResultCommand.ReportCopyProblem(
+                            at,
+                            name,
+                            record.getProblem().getWhy(),
+                            record.getProblem().getIsFinal());
+            case COMMAND_NOT_SET ->
+                    throw new IllegalArgumentException(
+                            "a named result's command of an unknown kind");
         };
     }
 
@@ -80,14 +109,17 @@ public final class NamedResultCodec {
                 record.getSharedWithList(),
                 record.getLastNumber(),
                 record.getVersionsList().stream()
-                        .map(one -> new Version(
-                                one.getNumber(),
-                                one.getSavedAt(),
-                                decode(one.getFrom()),
-                                Version.State.valueOf(one.getState().name()),
-                                ResultCodec.decode(one.getSeal()),
-                                one.getPlacesList().stream().map(ResultCodec::decode).toList(),
-                                one.getProblem()))
+                        .map(one ->
+                                new Version(
+                                        one.getNumber(),
+                                        one.getSavedAt(),
+                                        decode(one.getFrom()),
+                                        Version.State.valueOf(one.getState().name()),
+                                        ResultCodec.decode(one.getSeal()),
+                                        one.getPlacesList().stream()
+                                                .map(ResultCodec::decode)
+                                                .toList(),
+                                        one.getProblem()))
                         .toList());
     }
 
@@ -109,16 +141,32 @@ public final class NamedResultCodec {
 
     private static Provenance decode(ProvenanceRecord from) {
         return new Provenance(
-                from.getJobId(), from.getJobName(), from.getQueue(), from.getRun(), from.getEpoch(), from.getStep(),
-                from.getUpload(), from.getCommit(), from.getDirty(), from.getInputJobsList(), from.getInputVersionsList());
+                from.getJobId(),
+                from.getJobName(),
+                from.getQueue(),
+                from.getRun(),
+                from.getEpoch(),
+                from.getStep(),
+                from.getUpload(),
+                from.getCommit(),
+                from.getDirty(),
+                from.getInputJobsList(),
+                from.getInputVersionsList());
     }
 
     public static ResultRules.NamedInput encode(InputRules.Named input) {
         VersionName name = input.version();
- return ResultRules.NamedInput.newBuilder().setKey(input.key()).setOwner(name.owner()).setName(name.name()).setNumber(name.number()).build();
+        return ResultRules.NamedInput.newBuilder()
+                .setKey(input.key())
+                .setOwner(name.owner())
+                .setName(name.name())
+                .setNumber(name.number())
+                .build();
     }
 
     public static InputRules.Named decode(ResultRules.NamedInput input) {
-        return new InputRules.Named(input.getKey(), new VersionName(input.getOwner(), input.getName(), input.getNumber()));
+        return new InputRules.Named(
+                input.getKey(),
+                new VersionName(input.getOwner(), input.getName(), input.getNumber()));
     }
 }

@@ -35,7 +35,9 @@ class ReleasedJournalsTest {
                             ONLY_WITH_HARDWARE_CHANGES),
                     Map.entry("InputLocations.of INPUT_NODES", "only the planner asks it"),
                     Map.entry("InputLocations.of SEALED_RESULTS", "only the planner asks it"),
-                    Map.entry("ResultDecisions.files SEALED_RESULTS", "no earlier release reports files"),
+                    Map.entry(
+                            "ResultDecisions.files SEALED_RESULTS",
+                            "no earlier release reports files"),
                     Map.entry("ResultEvolver.levelRises SEALED_RESULTS", ONLY_AT_THE_UPGRADE),
                     Map.entry("ResultEvolver.levelRises SEALED_RESULTS'", ONLY_AT_THE_UPGRADE),
                     Map.entry(

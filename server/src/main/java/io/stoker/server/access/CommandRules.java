@@ -75,7 +75,7 @@ final class CommandRules {
             case Command.SetDependencies c -> job(who, c.jobId());
             case Command.AskCheckpoint c -> job(who, c.jobId());
             case ResultCommand.AcceptPartial c -> job(who, c.jobId());
- case NamedResultCommand c -> namedResult(who, c);
+            case NamedResultCommand c -> namedResult(who, c);
             case Command.PutSchedule c -> {
                 schedule(who, c.schedule().name());
                 if (!onlyPauses(c.schedule())) {
@@ -237,11 +237,18 @@ final class CommandRules {
         boolean allowed =
                 switch (command) {
                     case NamedResultCommand.SaveResult c ->
-                            owns && views.anyJob(c.from().jobId()).filter(who::changes).filter(who::owns).isPresent();
+                            owns
+                                    && views.anyJob(c.from().jobId())
+                                            .filter(who::changes)
+                                            .filter(who::owns)
+                                            .isPresent();
                     case NamedResultCommand.ShareResult _ -> owns && who.jobId() == 0;
                     case NamedResultCommand.DeleteResult _ ->
-                            owns && who.jobId() == 0 || who.everywhere() && who.role().includes(AccessRole.OPERATOR);
-                    case NamedResultCommand.AddCopy _, NamedResultCommand.DropCopy _, NamedResultCommand.ReportCopyProblem _ ->
+                            owns && who.jobId() == 0
+                                    || who.everywhere() && who.role().includes(AccessRole.OPERATOR);
+                    case NamedResultCommand.AddCopy _,
+                            NamedResultCommand.DropCopy _,
+                            NamedResultCommand.ReportCopyProblem _ ->
                             throw internal();
                 };
         if (!allowed && !who.unlimited()) {

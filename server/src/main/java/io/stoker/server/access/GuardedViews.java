@@ -154,7 +154,7 @@ final class GuardedViews implements Views {
             case AccessEvent _,
                     Event.UsageChanged _,
                     ResultChanged _,
- NamedResultChanged _,
+                    NamedResultChanged _,
                     IssuerUserEvent _,
                     UserEvent _,
                     SecretEvent _ ->

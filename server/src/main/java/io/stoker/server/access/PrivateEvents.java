@@ -78,7 +78,7 @@ final class PrivateEvents {
                     AccessEvent.SigningKeySet _,
                     Event.UsageChanged _,
                     ResultChanged _,
- NamedResultChanged _,
+                    NamedResultChanged _,
                     IssuerUserEvent.IssuerUserLinked _,
                     IssuerUserEvent.IssuerUserUnlinked _,
                     UserEvent.UserGroupsChanged _,

@@ -194,7 +194,7 @@ final class JobKeys {
                 .put("outputs", job.results().promised())
                 .seconds("keepOutputs", job.results().keepMillis())
                 .put("inputs", InputRules.of(job).none() ? "none" : NamedInputs.texts(job))
-.put("result", job.results().name())
+                .put("result", job.results().name())
                 .seconds("keepLogs", job.logs().keepMillis())
                 .put("progressPattern", job.logs().progressPattern());
     }

@@ -61,9 +61,12 @@ public final class ChangedResource {
                     case PoolCommand.PutPool c -> Subject.of(Pool.KIND, c.name());
                     case PoolCommand.DeletePool c -> Subject.of(Pool.KIND, c.name());
                     case PriceCommand.SetRate c -> Subject.of(RateImage.KIND, c.name());
-                    case NamedResultCommand.SaveResult _, NamedResultCommand.ShareResult _, NamedResultCommand.DeleteResult _ ->
- Subject.of(NamedResult.KIND, ((NamedResultCommand) command).name().id());
- case SecretCommand.PutSecret c -> c.secret().subject();
+                    case NamedResultCommand.SaveResult _,
+                            NamedResultCommand.ShareResult _,
+                            NamedResultCommand.DeleteResult _ ->
+                            Subject.of(
+                                    NamedResult.KIND, ((NamedResultCommand) command).name().id());
+                    case SecretCommand.PutSecret c -> c.secret().subject();
                     case SecretCommand.DeleteSecret c ->
                             Subject.of(UserSecret.KIND, UserSecret.id(c.owner(), c.name()));
                     case UserCommand.SetUserDisabled c -> Subject.of(User.KIND, c.name());

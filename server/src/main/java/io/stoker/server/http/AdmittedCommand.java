@@ -51,7 +51,7 @@ public final class AdmittedCommand {
                     AdmittedCommand::variables,
                     AdmittedCommand::queues,
                     AdmittedCommand::oldDependencies,
- AdmittedCommand::namedInputs,
+                    AdmittedCommand::namedInputs,
                     AdmittedCommand::privateVariables);
     private static final int MAX_WARNINGS = 20;
 
@@ -61,7 +61,7 @@ public final class AdmittedCommand {
     private final Controller controller;
     private final LongFunction<Command> commandAt;
     private final boolean service;
- private final boolean schedule;
+    private final boolean schedule;
     private final boolean sbatch;
     private final PrivateVariables earlier;
 
@@ -83,7 +83,7 @@ public final class AdmittedCommand {
         Command command = commandAt.apply(controller.now());
         this.service = command instanceof ServiceCommand;
         this.schedule = command instanceof Command.PutSchedule;
-this.sbatch = sbatch;
+        this.sbatch = sbatch;
         this.earlier =
                 command instanceof ServiceCommand.PutService put
                         ? controller
@@ -321,7 +321,9 @@ this.sbatch = sbatch;
     private JobSpec namedInputs(JobSpec job) {
         Function<String, Optional<NamedResult>> results =
                 id -> controller.views().resource(NamedResult.KIND, id, NamedResult.class);
-        InputRules.of(job).named().forEach(input -> refuse(NamedInputs.refusal(input, job, results)));
+        InputRules.of(job)
+                .named()
+                .forEach(input -> refuse(NamedInputs.refusal(input, job, results)));
         return schedule ? job : NamedInputs.fixed(job, results);
     }
 

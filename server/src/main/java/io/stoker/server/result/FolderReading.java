@@ -29,11 +29,18 @@ public record FolderReading(Controller controller, String path, boolean exact) {
 
     public void sendCheckpoint(JobImage job, Frames frames) throws IOException {
         Checkpoints.Saved saved =
-                job.checkpoints().newest().orElseThrow(() -> new IOException("it has reported no checkpoint"));
+                job.checkpoints()
+                        .newest()
+                        .orElseThrow(() -> new IOException("it has reported no checkpoint"));
         try (var sources = new PartSources(controller)) {
             var layers = new LinkedHashMap<ResultLayer, ResultManifest>();
-            for (var one : new CheckpointFolders(controller.views(), job.id(), saved.epoch(), saved.step()).find(sources).entrySet()) {
-                layers.put(sources.addWork(one.getKey(), one.getValue()), sources.list(one.getKey(), ResultRequest.Listing.LIVE));
+            for (var one :
+                    new CheckpointFolders(controller.views(), job.id(), saved.epoch(), saved.step())
+                            .find(sources)
+                            .entrySet()) {
+                layers.put(
+                        sources.addWork(one.getKey(), one.getValue()),
+                        sources.list(one.getKey(), ResultRequest.Listing.LIVE));
             }
             send(MergedResult.checkpoint(layers), sources, frames);
         } catch (ResultException failed) {
@@ -44,13 +51,17 @@ public record FolderReading(Controller controller, String path, boolean exact) {
     /// @param name with its owner
     public void sendVersion(VersionName name, Version version, Frames frames) throws IOException {
         try (var sources = new PartSources(controller)) {
-            var copies = new VersionCopies(sources, new ResultViews(controller.views()), name, version);
+            var copies =
+                    new VersionCopies(sources, new ResultViews(controller.views()), name, version);
             try {
                 send(copies.merged(), copies, frames);
             } catch (ResultException failed) {
-                boolean ofCopy = failed.kind() == ResultException.Kind.DAMAGED || failed.kind() == ResultException.Kind.GONE;
+                boolean ofCopy =
+                        failed.kind() == ResultException.Kind.DAMAGED
+                                || failed.kind() == ResultException.Kind.GONE;
                 throw ofCopy && copies.repair()
-                        ? new IOException(failed.getMessage() + "; it has another copy, so try again", failed)
+                        ? new IOException(
+                                failed.getMessage() + "; it has another copy, so try again", failed)
                         : failed;
             }
         }
@@ -59,11 +70,15 @@ public record FolderReading(Controller controller, String path, boolean exact) {
     private void send(MergedResult merged, ResultSource source, Frames frames) throws IOException {
         List<MergedResult.Item> items = merged.below(path);
         if (!path.isEmpty() && (items.isEmpty() || items.getFirst().is(ResultEntry.Kind.LINK))) {
-            throw new IOException("'%s': expected a file or folder, found %s".formatted(path, items.isEmpty() ? "none" : "a link"));
+            throw new IOException(
+                    "'%s': expected a file or folder, found %s"
+                            .formatted(path, items.isEmpty() ? "none" : "a link"));
         }
         new ResultArchive(new FrameOutput(frames), path, exact).write(items, source::read);
         frames.write(
                 Frames.Type.EXIT,
-                merged.notes().stream().map(note -> FolderEntry.deletion(note).word()).toArray(String[]::new));
+                merged.notes().stream()
+                        .map(note -> FolderEntry.deletion(note).word())
+                        .toArray(String[]::new));
     }
 }

@@ -84,7 +84,8 @@ final class PartSources implements ResultSource, AutoCloseable {
         if (known.get(key(folder)) instanceof Known one) {
             return one;
         }
-        throw new ResultException(ResultException.Kind.REFUSED, "that folder is no part of the plan");
+        throw new ResultException(
+                ResultException.Kind.REFUSED, "that folder is no part of the plan");
     }
 
     /// {@return the places that may answer, in the order in which they are asked}
@@ -96,7 +97,8 @@ final class PartSources implements ResultSource, AutoCloseable {
     }
 
     @Override
-    public ResultManifest list(ResultFolder folder, ResultRequest.Listing wanted) throws IOException {
+    public ResultManifest list(ResultFolder folder, ResultRequest.Listing wanted)
+            throws IOException {
         if (versions.get(folder) instanceof ResultSource version) {
             return version.list(folder, wanted);
         }
@@ -105,8 +107,12 @@ final class PartSources implements ResultSource, AutoCloseable {
         }
         Known one = find(folder);
         ResultRequest.Listing listing = wanted;
-        if (wanted != ResultRequest.Listing.LIVE && results.isInUse(folder.getJobId(), one.part())) {
-            listing = wanted == ResultRequest.Listing.HASHED ? ResultRequest.Listing.EARLIER : ResultRequest.Listing.HASHED;
+        if (wanted != ResultRequest.Listing.LIVE
+                && results.isInUse(folder.getJobId(), one.part())) {
+            listing =
+                    wanted == ResultRequest.Listing.HASHED
+                            ? ResultRequest.Listing.EARLIER
+                            : ResultRequest.Listing.HASHED;
         }
         var failure = new ResultException(ResultException.Kind.AWAY, "no node that has it is up");
         for (Place place : candidates(one.part())) {
@@ -126,10 +132,12 @@ final class PartSources implements ResultSource, AutoCloseable {
     }
 
     private String at(Place place, ResultException why) {
-        return "%s%s: %s".formatted(place.isStore() ? "" : "node ", results.name(place), why.getMessage());
+        return "%s%s: %s"
+                .formatted(place.isStore() ? "" : "node ", results.name(place), why.getMessage());
     }
 
-    private ResultManifest list(Known one, Place place, ResultRequest.Listing listing) throws IOException {
+    private ResultManifest list(Known one, Place place, ResultRequest.Listing listing)
+            throws IOException {
         ResultFolder there = ResultViews.folder(one.result(), one.part(), place);
         if (place.isStore()) {
             return store().list(there, listing);
@@ -143,12 +151,14 @@ final class PartSources implements ResultSource, AutoCloseable {
     /// An agent of release 0.5.0 can only tell that a job has no files, which is the usual case.
     private ResultManifest listOld(JobResult result, int node) throws IOException {
         String argument = String.join("\0", result.user(), result.folder(), "");
-        try (Frames frames = open(new TunnelRequest(node, result.jobId(), 0, 0, "list-outputs", argument))) {
+        try (Frames frames =
+                open(new TunnelRequest(node, result.jobId(), 0, 0, "list-outputs", argument))) {
             if (ChunkSender.expect(frames, Frames.Type.EXIT).bytes().length == 0) {
                 return ResultManifest.getDefaultInstance();
             }
         }
-        throw new ResultException(ResultException.Kind.AWAY, "its agent must be upgraded to pass results on");
+        throw new ResultException(
+                ResultException.Kind.AWAY, "its agent must be upgraded to pass results on");
     }
 
     @Override
@@ -191,7 +201,8 @@ final class PartSources implements ResultSource, AutoCloseable {
 
     StoredParts store() throws ResultException {
         return store.orElseThrow(() ->
-                new ResultException(ResultException.Kind.AWAY, "the leader lacks the setting resultStore"));
+                new ResultException(
+                        ResultException.Kind.AWAY, "the leader lacks the setting resultStore"));
     }
 
     int node(Place place) throws ResultException {
@@ -230,7 +241,8 @@ final class PartSources implements ResultSource, AutoCloseable {
 
     void drop(JobResult result, Part part, Place place, String why) throws IOException {
         if (results.record(result.jobId()).isPresent()) {
-            commit(at -> new ResultCommand.DropPlace(at, result.jobId(), part.id(), place, brief(why)));
+            commit(at ->
+                    new ResultCommand.DropPlace(at, result.jobId(), part.id(), place, brief(why)));
         }
     }
 

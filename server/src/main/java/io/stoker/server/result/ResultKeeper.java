@@ -47,7 +47,8 @@ public final class ResultKeeper implements AutoCloseable {
     private final VersionKeeper versions;
     private final AutoCloseable subscription;
     private final ScheduledExecutorService timer =
-            new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().daemon().name("stoker-results").factory());
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().daemon().name("stoker-results").factory());
 
     private final Set<Long> changed = ConcurrentHashMap.newKeySet();
     private final Set<Long> failed = ConcurrentHashMap.newKeySet();
@@ -69,7 +70,7 @@ public final class ResultKeeper implements AutoCloseable {
         this.results = new ResultViews(views);
         this.mover = new ResultMover(controller, this::resultsOn);
         this.versions = new VersionKeeper(controller);
-this.subscription = views.subscribe(recorded -> hear(recorded.event()));
+        this.subscription = views.subscribe(recorded -> hear(recorded.event()));
         Periodic.schedule(timer, this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -83,7 +84,9 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
     }
 
     private void hear(Event event) {
-        if (event instanceof Event.NodeJoined || event instanceof Event.NodeReturned || event instanceof Event.NodeCleared) {
+        if (event instanceof Event.NodeJoined
+                || event instanceof Event.NodeReturned
+                || event instanceof Event.NodeCleared) {
             versions.recheck(((Event.NodeEvent) event).nodeId());
         }
         if (event instanceof Event.NodeEvent e && byNode.containsKey(e.nodeId())) {
@@ -101,7 +104,8 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
         if (!leads) {
             leads = true;
             byNode.clear();
-            views.resources(JobResult.KIND, JobResult.class).forEach(one -> changed.add(one.jobId()));
+            views.resources(JobResult.KIND, JobResult.class)
+                    .forEach(one -> changed.add(one.jobId()));
         }
         if (System.nanoTime() - rescannedAt > RESCAN_NANOS) {
             rescannedAt = System.nanoTime();
@@ -120,14 +124,16 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
     }
 
     private void assign(JobResult result) {
-        result.parts().forEach(part -> {
-            for (Place place : part.places()) {
-                byNode.computeIfAbsent(place.nodeId(), _ -> ConcurrentHashMap.newKeySet()).add(result.jobId());
-                if (isToSeal(result, part) || whyDropped(part, place).isPresent()) {
-                    enqueue(place.nodeId(), result.jobId());
-                }
-            }
-        });
+        result.parts()
+                .forEach(part -> {
+                    for (Place place : part.places()) {
+                        byNode.computeIfAbsent(place.nodeId(), _ -> ConcurrentHashMap.newKeySet())
+                                .add(result.jobId());
+                        if (isToSeal(result, part) || whyDropped(part, place).isPresent()) {
+                            enqueue(place.nodeId(), result.jobId());
+                        }
+                    }
+                });
     }
 
     /// A run that goes on may use the folder again.
@@ -136,7 +142,10 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
                 && !part.superseded()
                 && !part.places().isEmpty()
                 && !results.isInUse(result.jobId(), part)
-                && result.runs().stream().anyMatch(run -> run.outcome() != RunResult.Outcome.OPEN && run.parts().contains(part));
+                && result.runs().stream()
+                        .anyMatch(run ->
+                                run.outcome() != RunResult.Outcome.OPEN
+                                        && run.parts().contains(part));
     }
 
     /// The disk of a suspended node may be new when it returns, so no other node may rely on it.
@@ -152,17 +161,23 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
 
     private List<JobResult> resultsOn(int nodeId) {
         var found = new ArrayList<JobResult>();
-        byNode.getOrDefault(nodeId, new HashSet<>()).removeIf(id -> {
-            Optional<JobResult> result = results.record(id)
-                    .filter(one -> one.parts().flatMap(part -> part.places().stream()).anyMatch(place -> place.nodeId() == nodeId));
-            result.ifPresent(found::add);
-            return result.isEmpty();
-        });
+        byNode.getOrDefault(nodeId, new HashSet<>())
+                .removeIf(id -> {
+                    Optional<JobResult> result =
+                            results.record(id)
+                                    .filter(one ->
+                                            one.parts()
+                                                    .flatMap(part -> part.places().stream())
+                                                    .anyMatch(place -> place.nodeId() == nodeId));
+                    result.ifPresent(found::add);
+                    return result.isEmpty();
+                });
         return found;
     }
 
     private synchronized void enqueue(int nodeId, long jobId) {
-        if (queues.putIfAbsent(nodeId, new TreeSet<>(List.of(jobId))) instanceof Set<Long> waiting) {
+        if (queues.putIfAbsent(nodeId, new TreeSet<>(List.of(jobId)))
+                instanceof Set<Long> waiting) {
             waiting.add(jobId);
         } else {
             Thread.startVirtualThread(() -> work(nodeId));
@@ -201,12 +216,14 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
         }
     }
 
-    private void work(int nodeId, long jobId, PartCopies copies, List<ResultCommand.Sealed> sealed) throws IOException {
+    private void work(int nodeId, long jobId, PartCopies copies, List<ResultCommand.Sealed> sealed)
+            throws IOException {
         if (!(results.record(jobId).orElse(null) instanceof JobResult result) || !views.ready()) {
             return;
         }
         for (Part part : result.parts().distinct().toList()) {
-            for (Place place : part.places().stream().filter(one -> one.nodeId() == nodeId).toList()) {
+            for (Place place :
+                    part.places().stream().filter(one -> one.nodeId() == nodeId).toList()) {
                 Optional<String> dropped = whyDropped(part, place);
                 if (dropped.isPresent()) {
                     copies.drop(result, part, place, dropped.get());
@@ -217,14 +234,18 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
         }
     }
 
-    private static Optional<ResultCommand.Sealed> seal(JobResult result, Part part, PartCopies copies) throws IOException {
+    private static Optional<ResultCommand.Sealed> seal(
+            JobResult result, Part part, PartCopies copies) throws IOException {
         try {
             return copies.seal(result, part);
         } catch (ResultException refused) {
             if (refused.kind() != ResultException.Kind.REFUSED) {
                 throw refused;
             }
-            LOG.warn("job {}: its result cannot be sealed: {}", result.jobId(), refused.getMessage());
+            LOG.warn(
+                    "job {}: its result cannot be sealed: {}",
+                    result.jobId(),
+                    refused.getMessage());
             return Optional.empty();
         }
     }
@@ -241,7 +262,9 @@ this.subscription = views.subscribe(recorded -> hear(recorded.event()));
             try (var copies = new PartCopies(controller)) {
                 for (JobResult result : resultsOn(nodeId)) {
                     if (!present.contains(result.jobId()) && !present.contains(result.arrayId())) {
-                        result.parts().filter(part -> part.places().contains(place)).forEach(part -> probe(result, part, place, copies));
+                        result.parts()
+                                .filter(part -> part.places().contains(place))
+                                .forEach(part -> probe(result, part, place, copies));
                     }
                 }
             }

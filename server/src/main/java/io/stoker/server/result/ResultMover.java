@@ -71,11 +71,13 @@ final class ResultMover {
     }
 
     private Set<String> leaving() {
-        return LeavingNodes.of(views.pools(), views.resources(Decommission.KIND, Decommission.class));
+        return LeavingNodes.of(
+                views.pools(), views.resources(Decommission.KIND, Decommission.class));
     }
 
     private Set<String> losingDisks() {
-        return LeavingNodes.losingDisks(views.pools(), views.resources(Decommission.KIND, Decommission.class));
+        return LeavingNodes.losingDisks(
+                views.pools(), views.resources(Decommission.KIND, Decommission.class));
     }
 
     /// One thread calls it.
@@ -85,7 +87,8 @@ final class ResultMover {
         }
         lookedAt = System.nanoTime();
         Set<String> leaving = losingDisks();
-        stuck.keySet().removeIf(name -> !leaving.contains(name) || views.nodeByName(name).isEmpty());
+        stuck.keySet()
+                .removeIf(name -> !leaving.contains(name) || views.nodeByName(name).isEmpty());
         for (String name : leaving) {
             views.nodeByName(name)
                     .filter(node -> node.state() == NodeState.UP && moving.add(node.id()))
@@ -101,16 +104,20 @@ final class ResultMover {
                 try {
                     move(result, node, copies);
                 } catch (IOException failed) {
-                    problems.add("job %d: %s".formatted(result.jobId(), ArchiveReader.describe(failed)));
+                    problems.add(
+                            "job %d: %s".formatted(result.jobId(), ArchiveReader.describe(failed)));
                 }
             }
             problems.addAll(stuckVersions(node.id()));
-if (problems.isEmpty()) {
+            if (problems.isEmpty()) {
                 stuck.remove(name);
                 return;
             }
             if (!problems.getFirst().equals(stuck.put(name, problems.getFirst()))) {
-                LOG.warn("node {} stays, because it has the only copy of a result: {}", name, problems.getFirst());
+                LOG.warn(
+                        "node {} stays, because it has the only copy of a result: {}",
+                        name,
+                        problems.getFirst());
             }
             Thread.sleep(RETRY_MILLIS);
         } catch (InterruptedException closing) {
@@ -123,17 +130,25 @@ if (problems.isEmpty()) {
     /// [VersionKeeper] copies named results, and records why it cannot.
     private List<String> stuckVersions(int nodeId) {
         Set<String> leaving = leaving();
-        IntPredicate stays = id -> results.isUp(id) && !leaving.contains(results.name(new Place(id, "")));
+        IntPredicate stays =
+                id -> results.isUp(id) && !leaving.contains(results.name(new Place(id, "")));
         return views.resources(NamedResult.KIND, NamedResult.class).stream()
-                .flatMap(result -> result.versions().stream()
-                        .filter(one -> one.dependsOn(nodeId, stays) && !one.problem().isEmpty())
-                        .map(one -> "%s: %s".formatted(result.nameOf(one.number()).text(), one.problem())))
+                .flatMap(result ->
+                        result.versions().stream()
+                                .filter(one ->
+                                        one.dependsOn(nodeId, stays) && !one.problem().isEmpty())
+                                .map(one ->
+                                        "%s: %s"
+                                                .formatted(
+                                                        result.nameOf(one.number()).text(),
+                                                        one.problem())))
                 .toList();
     }
 
     private void move(JobResult result, NodeImage node, PartCopies copies) throws IOException {
         Set<String> leaving = leaving();
-        IntPredicate stays = id -> results.isUp(id) && !leaving.contains(results.name(new Place(id, "")));
+        IntPredicate stays =
+                id -> results.isUp(id) && !leaving.contains(results.name(new Place(id, "")));
         for (Part part : result.parts().distinct().toList()) {
             if (!leaving.contains(node.spec().name())
                     || !part.dependsOn(node.id(), stays)
@@ -149,18 +164,28 @@ if (problems.isEmpty()) {
         }
     }
 
-    private void copy(JobResult result, Part part, IntPredicate stays, PartCopies copies) throws IOException {
+    private void copy(JobResult result, Part part, IntPredicate stays, PartCopies copies)
+            throws IOException {
         Optional<IOException> failure = Optional.empty();
         for (Place target : targets(result, part, stays)) {
             try {
                 copies.copy(result, part, target);
                 return;
             } catch (IOException failed) {
-                failure = failure.or(() -> Optional.of(new IOException(
-                        "%s: %s".formatted(results.name(target), ArchiveReader.describe(failed)), failed)));
+                failure =
+                        failure.or(() ->
+                                Optional.of(
+                                        new IOException(
+                                                "%s: %s"
+                                                        .formatted(
+                                                                results.name(target),
+                                                                ArchiveReader.describe(failed)),
+                                                failed)));
             }
         }
-        throw failure.orElse(new IOException("no other node is up; set resultStore, add a node, or run `stoker delete-outputs`"));
+        throw failure.orElse(
+                new IOException(
+                        "no other node is up; set resultStore, add a node, or run `stoker delete-outputs`"));
     }
 
     /// Nodes outside pools come first, because a pool's node would have to pass the copy on.
@@ -169,16 +194,22 @@ if (problems.isEmpty()) {
         views.pools().forEach(pool -> pooled.addAll(pool.spec().nodeNames()));
         Stream<Place> nodes =
                 views.nodes().stream()
-                        .filter(node -> node.spec().realm() == Realm.REAL && !node.spec().labels().containsKey(Capability.RUNTIME))
+                        .filter(node ->
+                                node.spec().realm() == Realm.REAL
+                                        && !node.spec().labels().containsKey(Capability.RUNTIME))
                         .filter(node -> stays.test(node.id()))
-                        .sorted(Comparator.comparing((NodeImage node) -> pooled.contains(node.spec().name()))
-                                .thenComparing(NodeImage::drained)
-                                // Spreads the jobs over the nodes.
-                                .thenComparingLong(node -> (node.id() ^ result.jobId()) & 0xffff))
+                        .sorted(
+                                Comparator.comparing((NodeImage node) ->
+                                                pooled.contains(node.spec().name()))
+                                        .thenComparing(NodeImage::drained)
+                                        // Spreads the jobs over the nodes.
+                                        .thenComparingLong(
+                                                node -> (node.id() ^ result.jobId()) & 0xffff))
                         .map(node -> Place.of(node.id(), node.spec()))
                         // That place would stand for the folder that the job wrote into.
                         .filter(place -> !place.equals(part.id().origin()))
                         .limit(MAX_TARGETS);
-        return Stream.concat(controller.resultStore().map(_ -> Place.STORE).stream(), nodes).toList();
+        return Stream.concat(controller.resultStore().map(_ -> Place.STORE).stream(), nodes)
+                .toList();
     }
 }

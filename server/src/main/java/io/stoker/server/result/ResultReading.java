@@ -54,15 +54,21 @@ public final class ResultReading implements AutoCloseable {
     /// {@return the result of the run that this attempt ended, or has got to} There is none for an
     /// earlier attempt of a run, or while an agent of release 0.5.0 has a part: then one node is
     /// asked for its folders.
-    public static Optional<ResultReading> of(Controller controller, JobImage job, AttemptImage attempt) {
+    public static Optional<ResultReading> of(
+            Controller controller, JobImage job, AttemptImage attempt) {
         var results = new ResultViews(controller.views());
         JobResult result = results.of(job);
         Optional<RunResult> run = result.runOf(attempt.number());
-        boolean isLast = attempt.number() == job.attemptCount() || !result.runOf(attempt.number() + 1).equals(run);
+        boolean isLast =
+                attempt.number() == job.attemptCount()
+                        || !result.runOf(attempt.number() + 1).equals(run);
         boolean oldAgent =
                 Stream.concat(
-                                run.stream().flatMap(one -> one.parts().stream()).map(part -> part.id().origin().nodeId()),
-                                attempt.workers().stream().map(worker -> worker.allocation().nodeId()))
+                                run.stream()
+                                        .flatMap(one -> one.parts().stream())
+                                        .map(part -> part.id().origin().nodeId()),
+                                attempt.workers().stream()
+                                        .map(worker -> worker.allocation().nodeId()))
                         .anyMatch(results::hasOldAgent);
         return run.filter(_ -> isLast && !oldAgent && JobInputs.hasOutputs(job.spec()))
                 .map(one -> new ResultReading(controller, job, result, one).list(attempt));
@@ -75,7 +81,9 @@ public final class ResultReading implements AutoCloseable {
             try {
                 layers.put(layer, sources.list(layer.getFolder(), ResultRequest.Listing.LIVE));
             } catch (IOException failed) {
-                missing.add("the files of attempt %d cannot be read: %s".formatted(part.id().attempt(), ArchiveReader.describe(failed)));
+                missing.add(
+                        "the files of attempt %d cannot be read: %s"
+                                .formatted(part.id().attempt(), ArchiveReader.describe(failed)));
             }
         }
         for (WorkerImage worker : attempt.workers()) {
@@ -91,9 +99,11 @@ public final class ResultReading implements AutoCloseable {
     }
 
     /// Release 0.5.0 left these files in the worker's directory, and offered those of the first.
-    private void addWork(AttemptImage attempt, WorkerImage worker, Map<ResultLayer, ResultManifest> layers) {
+    private void addWork(
+            AttemptImage attempt, WorkerImage worker, Map<ResultLayer, ResultManifest> layers) {
         int node = worker.allocation().nodeId();
-        boolean runs = worker.state() == WorkerState.RUNNING || worker.state() == WorkerState.STOPPING;
+        boolean runs =
+                worker.state() == WorkerState.RUNNING || worker.state() == WorkerState.STOPPING;
         if (!results.isUp(node) || !runs && worker != attempt.workers().getFirst()) {
             return;
         }
@@ -108,10 +118,16 @@ public final class ResultReading implements AutoCloseable {
                         .setUnlessCollected(!worker.holding())
                         .build();
         try {
-            layers.put(sources.addWork(folder, node), sources.list(folder, ResultRequest.Listing.LIVE));
+            layers.put(
+                    sources.addWork(folder, node),
+                    sources.list(folder, ResultRequest.Listing.LIVE));
         } catch (IOException failed) {
             if (runs) {
-                missing.add("node %s: %s".formatted(results.name(new Place(node, "")), ArchiveReader.describe(failed)));
+                missing.add(
+                        "node %s: %s"
+                                .formatted(
+                                        results.name(new Place(node, "")),
+                                        ArchiveReader.describe(failed)));
             }
         }
     }
@@ -130,7 +146,10 @@ public final class ResultReading implements AutoCloseable {
 
     /// {@return whether nothing is left of it}
     public boolean isGone() {
-        return results.record(job.id()).flatMap(now -> now.runOf(run.firstAttempt())).flatMap(RunResult::gone).isPresent();
+        return results.record(job.id())
+                .flatMap(now -> now.runOf(run.firstAttempt()))
+                .flatMap(RunResult::gone)
+                .isPresent();
     }
 
     /// {@return the items at and below a path; all for the empty one}
@@ -144,22 +163,30 @@ public final class ResultReading implements AutoCloseable {
     public void send(String path, boolean exact, Frames frames) throws IOException {
         write(path, exact, new FrameOutput(frames));
         Stream<String> notes =
-                Stream.concat(merged.notes().stream(), missing.stream().map(why -> "the result is partial: " + why))
+                Stream.concat(
+                                merged.notes().stream(),
+                                missing.stream().map(why -> "the result is partial: " + why))
                         .map(note -> FolderEntry.deletion(note).word());
         frames.write(
                 Frames.Type.EXIT,
-                Stream.concat(skipped.stream().filter(one -> one.startsWith(path)), notes).limit(100).toArray(String[]::new));
+                Stream.concat(skipped.stream().filter(one -> one.startsWith(path)), notes)
+                        .limit(100)
+                        .toArray(String[]::new));
     }
 
     private void write(String path, boolean exact, OutputStream out) throws IOException {
         var last = new AtomicReference<ResultFolder>();
         try {
-            new ResultArchive(out, path, exact).write(below(path), (folder, files) -> {
-                last.set(folder);
-                return sources.read(folder, files);
-            });
+            new ResultArchive(out, path, exact)
+                    .write(
+                            below(path),
+                            (folder, files) -> {
+                                last.set(folder);
+                                return sources.read(folder, files);
+                            });
         } catch (ResultException failed) {
-            if (failed.kind() == ResultException.Kind.DAMAGED && last.get() instanceof ResultFolder folder) {
+            if (failed.kind() == ResultException.Kind.DAMAGED
+                    && last.get() instanceof ResultFolder folder) {
                 sources.dropDamaged(folder, String.valueOf(failed.getMessage()));
             }
             throw failed;

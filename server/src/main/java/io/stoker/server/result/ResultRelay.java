@@ -47,7 +47,8 @@ public final class ResultRelay {
     /// Returns by a failure, when the node closes the call.
     ///
     /// @param isCaller tests whether a worker is on the calling node
-    public void serve(Exchange node, long jobId, Predicate<WorkerImage> isCaller) throws IOException {
+    public void serve(Exchange node, long jobId, Predicate<WorkerImage> isCaller)
+            throws IOException {
         try (var sources = new PartSources(controller)) {
             while (true) {
                 ResultRequest request = node.serve(turns.limit(sources), ResultException.Kind.AWAY);
@@ -70,19 +71,27 @@ public final class ResultRelay {
         };
     }
 
-    private Asker asker(long jobId, ResultRequest.Worker named, Predicate<WorkerImage> isCaller) throws IOException {
+    private Asker asker(long jobId, ResultRequest.Worker named, Predicate<WorkerImage> isCaller)
+            throws IOException {
         Optional<JobImage> job = controller.views().job(jobId);
-        Optional<AttemptImage> attempt = job.flatMap(JobImage::liveAttempt).filter(live -> live.epoch() == named.getEpoch());
+        Optional<AttemptImage> attempt =
+                job.flatMap(JobImage::liveAttempt).filter(live -> live.epoch() == named.getEpoch());
         WorkerImage worker =
                 attempt.map(AttemptImage::workers)
                         .filter(all -> named.getMember() >= 0 && named.getMember() < all.size())
                         .map(all -> all.get(named.getMember()))
                         .filter(isCaller)
-                        .orElseThrow(() -> new IOException("the job has no such worker on this node"));
-        return new Asker(job.orElseThrow(), attempt.orElseThrow(), worker, results.placeOf(worker.allocation().nodeId()));
+                        .orElseThrow(
+                                () -> new IOException("the job has no such worker on this node"));
+        return new Asker(
+                job.orElseThrow(),
+                attempt.orElseThrow(),
+                worker,
+                results.placeOf(worker.allocation().nodeId()));
     }
 
-    private ResultPlan answer(ResultRequest request, Asker asker, PartSources sources) throws IOException {
+    private ResultPlan answer(ResultRequest request, Asker asker, PartSources sources)
+            throws IOException {
         switch (request.getRequestCase()) {
             case INPUT -> {
                 return request.getInput().getKey().isEmpty()
@@ -93,13 +102,19 @@ public final class ResultRelay {
                 return earlier(asker, sources);
             }
             case INHERITED ->
-                    report(asker, request.getInherited().getFoldersList().stream().map(ResultViews::idOf).toList(), sources);
+                    report(
+                            asker,
+                            request.getInherited().getFoldersList().stream()
+                                    .map(ResultViews::idOf)
+                                    .toList(),
+                            sources);
             case LOST -> {
                 String key = request.getLost().getInput().getKey();
                 if (key.isEmpty()) {
                     lost(asker, request.getLost(), sources);
                 } else if (!copiesOf(asker, key, sources).repair()) {
-                    throw new ResultException(ResultException.Kind.DAMAGED, request.getLost().getWhy());
+                    throw new ResultException(
+                            ResultException.Kind.DAMAGED, request.getLost().getWhy());
                 }
             }
             case AWAIT -> await(asker, request.getAwait().getWhy(), sources);
@@ -129,7 +144,9 @@ public final class ResultRelay {
                     throw new ResultException(ResultException.Kind.AWAY, missing);
                 }
                 if (plan.getNotesCount() < MAX_NOTES) {
-                    plan.addNotes("input: the result of job %d is partial: %s".formatted(one.result().jobId(), missing));
+                    plan.addNotes(
+                            "input: the result of job %d is partial: %s"
+                                    .formatted(one.result().jobId(), missing));
                 }
             }
             for (Part part : one.run().readable(results::isUp)) {
@@ -139,17 +156,24 @@ public final class ResultRelay {
         return plan.build();
     }
 
-    private VersionCopies copiesOf(Asker asker, String key, PartSources sources) throws IOException {
+    private VersionCopies copiesOf(Asker asker, String key, PartSources sources)
+            throws IOException {
         JobSpec job = asker.job().spec();
         InputRules.Named input =
                 InputRules.of(job).named().stream()
                         .filter(one -> one.key().equals(key))
                         .findAny()
-                        .orElseThrow(() -> new ResultException(ResultException.Kind.REFUSED, "the job has no such input"));
+                        .orElseThrow(() ->
+                                new ResultException(
+                                        ResultException.Kind.REFUSED, "the job has no such input"));
         Version version =
                 NamedInputs.find(input, job, results::named)
                         .filter(one -> !one.isFailed())
-                        .orElseThrow(() -> new ResultException(ResultException.Kind.REFUSED, NamedInputs.refusal(input, job, results::named).orElse("it has changed")));
+                        .orElseThrow(() ->
+                                new ResultException(
+                                        ResultException.Kind.REFUSED,
+                                        NamedInputs.refusal(input, job, results::named)
+                                                .orElse("it has changed")));
         if (!version.isReadable(results::isUp)) {
             String why = "no node that has %s is up".formatted(input.version().text());
             await(asker, "input: " + why, sources);
@@ -159,13 +183,17 @@ public final class ResultRelay {
     }
 
     private ResultPlan namedInput(Asker asker, String key, PartSources sources) throws IOException {
-        return ResultPlan.newBuilder().addLayers(copiesOf(asker, key, sources).layerFor(asker.disk().nodeId())).build();
+        return ResultPlan.newBuilder()
+                .addLayers(copiesOf(asker, key, sources).layerFor(asker.disk().nodeId()))
+                .build();
     }
 
-    private static ResultLayer.Builder layer(JobResult result, Part part, Asker asker, PartSources sources) {
+    private static ResultLayer.Builder layer(
+            JobResult result, Part part, Asker asker, PartSources sources) {
         ResultLayer.Builder layer = sources.add(result, part);
         ResultViews.localPlace(part, asker.disk())
-                .ifPresent(place -> layer.setLocal(true).setFolder(ResultViews.folder(result, part, place)));
+                .ifPresent(place ->
+                        layer.setLocal(true).setFolder(ResultViews.folder(result, part, place)));
         return layer;
     }
 
@@ -181,13 +209,20 @@ public final class ResultRelay {
                 ranks.add(asker.attempt().roster().rankOf(one.allocation().rank()));
             }
         }
-        Predicate<Part> isOwn = part -> part.run() == run.number() && part.isOriginalAt(asker.disk());
-        RunResult wanted = run.withParts(
-                run.parts().stream()
-                        .filter(isOwn.negate().and(part -> part.ranks().stream().anyMatch(ranks::contains)))
-                        .toList());
+        Predicate<Part> isOwn =
+                part -> part.run() == run.number() && part.isOriginalAt(asker.disk());
+        RunResult wanted =
+                run.withParts(
+                        run.parts().stream()
+                                .filter(
+                                        isOwn.negate()
+                                                .and(part ->
+                                                        part.ranks().stream()
+                                                                .anyMatch(ranks::contains)))
+                                .toList());
         ResultPlan.Builder plan = ResultPlan.newBuilder();
-        wanted.readable(results::isUp).forEach(part -> plan.addLayers(layer(result, part, asker, sources)));
+        wanted.readable(results::isUp)
+                .forEach(part -> plan.addLayers(layer(result, part, asker, sources)));
         results.missing(wanted).forEach(why -> plan.addNotes("the job goes on, although " + why));
         Optional<Part> own = run.parts().stream().filter(isOwn).findAny();
         if (own.isPresent()) {
@@ -197,21 +232,33 @@ public final class ResultRelay {
         return plan.setOwnAttempt(own.map(part -> part.id().attempt()).orElse(0)).build();
     }
 
-    private static void report(Asker asker, List<Part.Id> inherited, PartSources sources) throws IOException {
+    private static void report(Asker asker, List<Part.Id> inherited, PartSources sources)
+            throws IOException {
         int member = asker.worker().allocation().rank();
-        sources.commit(at -> new ResultCommand.ReportFiles(at, asker.job().id(), asker.attempt().epoch(), member, inherited));
+        sources.commit(at ->
+                new ResultCommand.ReportFiles(
+                        at, asker.job().id(), asker.attempt().epoch(), member, inherited));
     }
 
     /// A node is believed about its own disk. Of another, the leader strikes only a damaged copy
     /// that is not the last.
-    private void lost(Asker asker, ResultRequest.Lost lost, PartSources sources) throws IOException {
+    private void lost(Asker asker, ResultRequest.Lost lost, PartSources sources)
+            throws IOException {
         ResultFolder folder = lost.getLayer().getFolder();
         for (InputResults.Source one : inputOf(asker, lost.getInput().getJobId()).sources()) {
             for (Part part : one.run().parts()) {
-                if (one.result().jobId() == folder.getJobId() && part.id().equals(ResultViews.idOf(folder))) {
-                    Optional<Place> local = ResultViews.localPlace(part, asker.disk()).filter(_ -> lost.getLayer().getLocal());
-                    Optional<Place> place = local.or(() -> sources.candidates(part).stream().filter(_ -> !lost.getGone()).findFirst());
-                    if (!lost.getGone() && part.places().size() < 2 || results.record(folder.getJobId()).isEmpty()) {
+                if (one.result().jobId() == folder.getJobId()
+                        && part.id().equals(ResultViews.idOf(folder))) {
+                    Optional<Place> local =
+                            ResultViews.localPlace(part, asker.disk())
+                                    .filter(_ -> lost.getLayer().getLocal());
+                    Optional<Place> place =
+                            local.or(() ->
+                                    sources.candidates(part).stream()
+                                            .filter(_ -> !lost.getGone())
+                                            .findFirst());
+                    if (!lost.getGone() && part.places().size() < 2
+                            || results.record(folder.getJobId()).isEmpty()) {
                         throw new ResultException(ResultException.Kind.DAMAGED, lost.getWhy());
                     }
                     if (place.isPresent()) {
@@ -225,7 +272,9 @@ public final class ResultRelay {
     private void await(Asker asker, String why, PartSources sources) throws IOException {
         // The gang of a spare, or of a worker that joins, is running and keeps its place.
         if (asker.worker().state() != WorkerState.SPARE && asker.worker().joinedAt() == 0) {
-            sources.commit(at -> new ResultCommand.AwaitInput(at, asker.job().id(), asker.attempt().epoch(), PartSources.brief(why)));
+            sources.commit(at ->
+                    new ResultCommand.AwaitInput(
+                            at, asker.job().id(), asker.attempt().epoch(), PartSources.brief(why)));
         }
     }
 }

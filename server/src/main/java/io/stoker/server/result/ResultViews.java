@@ -35,7 +35,8 @@ public record ResultViews(Views views) {
     /// {@return a job's record; if it has none, what may lie on the nodes where it ran}
     public JobResult of(JobImage job) {
         // From the level on, a job that is still in the state has a record as soon as it has files.
-        boolean reported = views.has(ClusterFeature.SEALED_RESULTS) && views.job(job.id()).isPresent();
+        boolean reported =
+                views.has(ClusterFeature.SEALED_RESULTS) && views.job(job.id()).isPresent();
         return record(job.id())
                 .orElseGet(() ->
                         reported
@@ -65,21 +66,39 @@ public record ResultViews(Views views) {
     InputResults input(JobSpec reader, long input) {
         Optional<JobImage> named = views.anyJob(input);
         long id = InputResults.narrowed(reader, input, named.flatMap(job -> job.spec().array()));
-        int tasks = named.filter(_ -> id == input).flatMap(job -> job.spec().array()).map(ArrayRules::count).orElse(0);
+        int tasks =
+                named.filter(_ -> id == input)
+                        .flatMap(job -> job.spec().array())
+                        .map(ArrayRules::count)
+                        .orElse(0);
         Stream<JobResult> results;
         if (named.isEmpty()) {
-            results = views.resources(JobResult.KIND, JobResult.class).stream()
-                    .filter(one -> one.jobId() == input || one.arrayId() == input);
+            results =
+                    views.resources(JobResult.KIND, JobResult.class).stream()
+                            .filter(one -> one.jobId() == input || one.arrayId() == input);
         } else {
-            results = LongStream.rangeClosed(id, id + tasks).boxed()
-                    .flatMap(one ->
-                            (views.has(ClusterFeature.SEALED_RESULTS) ? record(one) : views.anyJob(one).map(this::of)).stream());
+            results =
+                    LongStream.rangeClosed(id, id + tasks)
+                            .boxed()
+                            .flatMap(one ->
+                                    (views.has(ClusterFeature.SEALED_RESULTS)
+                                                    ? record(one)
+                                                    : views.anyJob(one).map(this::of))
+                                            .stream());
         }
         // Below the level, the state has not noted which inputs may have failed.
-        boolean failed = !views.has(ClusterFeature.SEALED_RESULTS)
-                && named.filter(job -> job.state().terminal() && job.state() != JobState.COMPLETED).isPresent();
+        boolean failed =
+                !views.has(ClusterFeature.SEALED_RESULTS)
+                        && named.filter(job ->
+                                        job.state().terminal() && job.state() != JobState.COMPLETED)
+                                .isPresent();
         return InputResults.of(
-                failed ? InputRulesBuilder.builder(InputRules.of(reader)).optional(List.of(input)).build().applyTo(reader) : reader,
+                failed
+                        ? InputRulesBuilder.builder(InputRules.of(reader))
+                                .optional(List.of(input))
+                                .build()
+                                .applyTo(reader)
+                        : reader,
                 input,
                 results);
     }
@@ -89,7 +108,9 @@ public record ResultViews(Views views) {
     }
 
     Place placeOf(int nodeId) {
-        return views.knownNode(nodeId).map(node -> Place.of(nodeId, node.spec())).orElse(new Place(nodeId, ""));
+        return views.knownNode(nodeId)
+                .map(node -> Place.of(nodeId, node.spec()))
+                .orElse(new Place(nodeId, ""));
     }
 
     public boolean hasOldAgent(int nodeId) {
@@ -98,13 +119,16 @@ public record ResultViews(Views views) {
 
     /// {@return a node that is up and sees this disk}
     Optional<Integer> nodeOf(Place place) {
-        if (isUp(place.nodeId()) && (place.isNodeDisk() || placeOf(place.nodeId()).isSameDisk(place))) {
+        if (isUp(place.nodeId())
+                && (place.isNodeDisk() || placeOf(place.nodeId()).isSameDisk(place))) {
             return Optional.of(place.nodeId());
         }
         return place.shared().isEmpty()
                 ? Optional.empty()
                 : views.nodes().stream()
-                        .filter(node -> node.state() == NodeState.UP && Place.of(node.id(), node.spec()).isSameDisk(place))
+                        .filter(node ->
+                                node.state() == NodeState.UP
+                                        && Place.of(node.id(), node.spec()).isSameDisk(place))
                         .map(NodeImage::id)
                         .findFirst();
     }
@@ -129,15 +153,23 @@ public record ResultViews(Views views) {
                         "the files of attempt %d on node %s %s"
                                 .formatted(
                                         part.id().attempt(),
-                                        name(part.places().isEmpty() ? part.id().origin() : part.places().getLast()),
-                                        part.places().isEmpty() ? "are gone: " + part.gone() : "cannot be read until it is up"))
+                                        name(
+                                                part.places().isEmpty()
+                                                        ? part.id().origin()
+                                                        : part.places().getLast()),
+                                        part.places().isEmpty()
+                                                ? "are gone: " + part.gone()
+                                                : "cannot be read until it is up"))
                 .toList();
     }
 
     /// {@return a part as the node of one of its places knows it}
     static ResultFolder folder(JobResult result, Part part, Place place) {
         return ResultFolder.newBuilder()
-                .setKind(place.equals(part.id().origin()) ? ResultFolder.Kind.OUTPUTS : ResultFolder.Kind.COPY)
+                .setKind(
+                        place.equals(part.id().origin())
+                                ? ResultFolder.Kind.OUTPUTS
+                                : ResultFolder.Kind.COPY)
                 .setJobFolder(result.folder())
                 .setRun(part.run())
                 .setAttempt(part.id().attempt())
@@ -156,7 +188,9 @@ public record ResultViews(Views views) {
     /// {@return the place of a part that a node reads without the leader}
     static Optional<Place> localPlace(Part part, Place reader) {
         return part.places().stream()
-                .filter(one -> one.isSameDisk(reader) || one.isNodeDisk() && one.nodeId() == reader.nodeId())
+                .filter(one ->
+                        one.isSameDisk(reader)
+                                || one.isNodeDisk() && one.nodeId() == reader.nodeId())
                 .findFirst();
     }
 }

@@ -18,7 +18,8 @@ import java.util.Optional;
 /// Resumes the nodes on which pools with `disksSurvive` have left a result that a user asks for.
 /// The pool suspends them again when they are idle.
 record SuspendedParts(ResultViews results, Controller controller) {
-    private static final String RESUMING = "pool %s is resuming it, so try again when `stoker nodes` lists it";
+    private static final String RESUMING =
+            "pool %s is resuming it, so try again when `stoker nodes` lists it";
 
     /// {@return what the user can do next, unless no such pool has a missing part}
     Optional<String> resume(long jobId, RunResult run) {
@@ -29,9 +30,13 @@ record SuspendedParts(ResultViews results, Controller controller) {
                         .toList();
         var answers = new ArrayList<String>();
         for (NodeImage node : nodes) {
-            poolOf(node).ifPresent(pool ->
-                    answers.add("node %s is suspended with files of its result; %s"
-                            .formatted(node.spec().name(), resume(pool, node, jobId))));
+            poolOf(node)
+                    .ifPresent(pool ->
+                            answers.add(
+                                    "node %s is suspended with files of its result; %s"
+                                            .formatted(
+                                                    node.spec().name(),
+                                                    resume(pool, node, jobId))));
         }
         return answers.stream().findFirst();
     }
@@ -39,7 +44,8 @@ record SuspendedParts(ResultViews results, Controller controller) {
     private Optional<NodeImage> holder(Part part) {
         return part.places().stream()
                 .flatMap(place -> results.views().knownNode(place.nodeId()).stream())
-                .filter(node -> poolOf(node).isPresent() && results.views().node(node.id()).isEmpty())
+                .filter(node ->
+                        poolOf(node).isPresent() && results.views().node(node.id()).isEmpty())
                 .findFirst();
     }
 
@@ -63,7 +69,8 @@ record SuspendedParts(ResultViews results, Controller controller) {
                     .formatted(node.drained() ? "undrain and " : "", pool.commandToResume(name));
         }
         if (was.resume().retryAt() > controller.now()) {
-            return "pool %1$s pauses after a failed resume; see `stoker pool show %1$s`".formatted(pool.name());
+            return "pool %1$s pauses after a failed resume; see `stoker pool show %1$s`"
+                    .formatted(pool.name());
         }
         boolean ordered =
                 controller

@@ -42,7 +42,11 @@ final class VersionCopies implements ResultSource {
         this.name = name.withNumber(version.number());
         this.version = version;
         // Known before the first copy, so that the next leader finds one which was not recorded.
-        String key = Sha256.hex((this.name.text() + "@" + version.savedAt()).getBytes(StandardCharsets.UTF_8)).substring(0, 32);
+        String key =
+                Sha256.hex(
+                                (this.name.text() + "@" + version.savedAt())
+                                        .getBytes(StandardCharsets.UTF_8))
+                        .substring(0, 32);
         this.folder =
                 ResultFolder.newBuilder()
                         .setKind(ResultFolder.Kind.NAMED)
@@ -55,12 +59,16 @@ final class VersionCopies implements ResultSource {
 
     /// {@return the version as what a node reads}
     ResultLayer layerFor(int nodeId) {
-        return ResultLayer.newBuilder().setFolder(folder).setLocal(version.places().contains(new Place(nodeId, ""))).build();
+        return ResultLayer.newBuilder()
+                .setFolder(folder)
+                .setLocal(version.places().contains(new Place(nodeId, "")))
+                .build();
     }
 
     MergedResult merged() throws IOException {
         var layer = ResultLayer.newBuilder().setFolder(folder).build();
-        return MergedResult.visible(new LinkedHashMap<>(Map.of(layer, list(folder, ResultRequest.Listing.LIVE))));
+        return MergedResult.visible(
+                new LinkedHashMap<>(Map.of(layer, list(folder, ResultRequest.Listing.LIVE))));
     }
 
     /// {@return the places that may answer, the store last}
@@ -88,7 +96,8 @@ final class VersionCopies implements ResultSource {
     }
 
     @Override
-    public ResultManifest list(ResultFolder asked, ResultRequest.Listing listing) throws IOException {
+    public ResultManifest list(ResultFolder asked, ResultRequest.Listing listing)
+            throws IOException {
         var failure = new ResultException(ResultException.Kind.AWAY, "no node that has it is up");
         for (Place place : candidates()) {
             try {
@@ -104,18 +113,27 @@ final class VersionCopies implements ResultSource {
 
     ResultException at(Place place, IOException failed) {
         ResultException why = ResultException.of(failed, ResultException.Kind.AWAY);
-        return new ResultException(why.kind(), "%s: %s".formatted(results.name(place), why.getMessage()));
+        return new ResultException(
+                why.kind(), "%s: %s".formatted(results.name(place), why.getMessage()));
     }
 
     @Override
     public InputStream read(ResultFolder asked, List<ResultEntry> files) throws IOException {
-        Place place = chosen.orElseThrow(() -> new ResultException(ResultException.Kind.REFUSED, "that folder was not listed"));
-        return place.isStore() ? sources.store().read(folder, files) : sources.read(place.nodeId(), folder, files);
+        Place place =
+                chosen.orElseThrow(() ->
+                        new ResultException(
+                                ResultException.Kind.REFUSED, "that folder was not listed"));
+        return place.isStore()
+                ? sources.store().read(folder, files)
+                : sources.read(place.nodeId(), folder, files);
     }
 
     /// Has a node make the first copy.
     void save(ResultPlan plan, Place to) throws IOException {
-        fill(to, ResultRequest.newBuilder().setSave(ResultRequest.Save.newBuilder().setFolder(folder).setPlan(plan)));
+        fill(
+                to,
+                ResultRequest.newBuilder()
+                        .setSave(ResultRequest.Save.newBuilder().setFolder(folder).setPlan(plan)));
         record(Manifests.seal(list(to)), to);
     }
 
@@ -127,24 +145,28 @@ final class VersionCopies implements ResultSource {
             // The folder may be what an earlier try has left.
             if (damage(to, false).isPresent()) {
                 remove(to);
-                throw new ResultException(ResultException.Kind.AWAY, "it had another folder of this name");
+                throw new ResultException(
+                        ResultException.Kind.AWAY, "it had another folder of this name");
             }
         }
         record(version.seal(), to);
     }
 
     private void fill(Place to, ResultRequest.Builder request) throws IOException {
-        ask(to, node -> {
-            node.send(request.build());
-            return node.serve(sources, ResultException.Kind.AWAY);
-        });
+        ask(
+                to,
+                node -> {
+                    node.send(request.build());
+                    return node.serve(sources, ResultException.Kind.AWAY);
+                });
     }
 
     private void record(Part.Seal seal, Place place) throws IOException {
         sources.commit(at -> new NamedResultCommand.AddCopy(at, name, seal, place));
-        boolean deleted = results.named(name.id()).stream()
-                .flatMap(result -> result.versions().stream())
-                .noneMatch(one -> one.number() == name.number());
+        boolean deleted =
+                results.named(name.id()).stream()
+                        .flatMap(result -> result.versions().stream())
+                        .noneMatch(one -> one.number() == name.number());
         if (deleted) {
             remove(place);
         }
@@ -164,7 +186,8 @@ final class VersionCopies implements ResultSource {
     }
 
     void drop(Place place, String why) throws IOException {
-        sources.commit(at -> new NamedResultCommand.DropCopy(at, name, place, PartSources.brief(why)));
+        sources.commit(
+                at -> new NamedResultCommand.DropCopy(at, name, place, PartSources.brief(why)));
     }
 
     void report(String why, boolean isFinal) throws IOException {
@@ -186,7 +209,8 @@ final class VersionCopies implements ResultSource {
             }
             return Optional.empty();
         } catch (ResultException failed) {
-            if (failed.kind() == ResultException.Kind.GONE || failed.kind() == ResultException.Kind.DAMAGED) {
+            if (failed.kind() == ResultException.Kind.GONE
+                    || failed.kind() == ResultException.Kind.DAMAGED) {
                 return Optional.of(at(place, failed));
             }
             throw failed;
@@ -195,7 +219,8 @@ final class VersionCopies implements ResultSource {
 
     /// Strikes a node's copy if it is gone.
     void probe(Place place) throws IOException {
-        if (damage(place, false).orElse(null) instanceof ResultException why && why.kind() == ResultException.Kind.GONE) {
+        if (damage(place, false).orElse(null) instanceof ResultException why
+                && why.kind() == ResultException.Kind.GONE) {
             delete(place, String.valueOf(why.getMessage()));
         }
     }
@@ -207,7 +232,8 @@ final class VersionCopies implements ResultSource {
     boolean repair() throws IOException {
         int left = version.places().size();
         for (Place place : candidates()) {
-            if (!place.isStore() && damage(place, true).orElse(null) instanceof ResultException why) {
+            if (!place.isStore()
+                    && damage(place, true).orElse(null) instanceof ResultException why) {
                 if (left == 1 && why.kind() == ResultException.Kind.DAMAGED) {
                     return false;
                 }

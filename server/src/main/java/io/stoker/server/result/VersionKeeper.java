@@ -78,7 +78,9 @@ final class VersionKeeper {
         if (all.isEmpty()) {
             return;
         }
-        Set<String> leaving = LeavingNodes.of(views.pools(), views.resources(Decommission.KIND, Decommission.class));
+        Set<String> leaving =
+                LeavingNodes.of(
+                        views.pools(), views.resources(Decommission.KIND, Decommission.class));
         List<Place> targets = targets(leaving);
         if (!targets.equals(lastTargets)) {
             lastTargets = targets;
@@ -88,21 +90,26 @@ final class VersionKeeper {
             for (Version version : result.versions().reversed()) {
                 VersionName name = result.nameOf(version.number());
                 if (busy.size() < MAX_THREADS && !busy.contains(name) && !isPaused(name)) {
-                    next(name, version, targets, leaving).ifPresent(work -> start(name, version, work));
+                    next(name, version, targets, leaving)
+                            .ifPresent(work -> start(name, version, work));
                 }
             }
         }
     }
 
     private boolean isPaused(VersionName name) {
-        return pauses.get(name) instanceof Pause pause && System.nanoTime() - pause.sinceNanos() < pause.nanos();
+        return pauses.get(name) instanceof Pause pause
+                && System.nanoTime() - pause.sinceNanos() < pause.nanos();
     }
 
     /// {@return the nodes that can take a copy}
     private List<Place> targets(Set<String> leaving) {
         return views.nodes().stream()
-                .filter(node -> node.spec().realm() == Realm.REAL && !node.spec().labels().containsKey(Capability.RUNTIME))
-                .filter(node -> node.state() == NodeState.UP && !leaving.contains(node.spec().name()))
+                .filter(node ->
+                        node.spec().realm() == Realm.REAL
+                                && !node.spec().labels().containsKey(Capability.RUNTIME))
+                .filter(node ->
+                        node.state() == NodeState.UP && !leaving.contains(node.spec().name()))
                 .map(node -> new Place(node.id(), ""))
                 .toList();
     }
@@ -113,31 +120,40 @@ final class VersionKeeper {
         views.pools().forEach(pool -> pooled.addAll(pool.spec().nodeNames()));
         return targets.stream()
                 .filter(place -> !version.places().contains(place))
-                .sorted(Comparator.comparing((Place place) -> pooled.contains(results.name(place)))
-                        // Spreads the versions over the nodes.
-                        .thenComparingInt(place -> (place.nodeId() ^ name.text().hashCode()) & 0xffff))
+                .sorted(
+                        Comparator.comparing((Place place) -> pooled.contains(results.name(place)))
+                                // Spreads the versions over the nodes.
+                                .thenComparingInt(place ->
+                                        (place.nodeId() ^ name.text().hashCode()) & 0xffff))
                 .toList();
     }
 
-    private Optional<Work> next(VersionName name, Version version, List<Place> targets, Set<String> leaving) {
+    private Optional<Work> next(
+            VersionName name, Version version, List<Place> targets, Set<String> leaving) {
         if (version.state() == Version.State.SAVING) {
             return Optional.of((sources, copies) ->
-                    new VersionSaver(sources, results, copies, version.from()).save(ordered(targets, name, version)));
+                    new VersionSaver(sources, results, copies, version.from())
+                            .save(ordered(targets, name, version)));
         }
         return version.places().stream()
                 .flatMap(place -> atPlace(name, version, place).stream())
                 .findFirst()
-                .or(() -> version.state() == Version.State.READY ? balance(name, version, targets, leaving) : Optional.empty());
+                .or(() ->
+                        version.state() == Version.State.READY
+                                ? balance(name, version, targets, leaving)
+                                : Optional.empty());
     }
 
     private Optional<Work> atPlace(VersionName name, Version version, Place place) {
         if (!place.isStore() && views.knownNode(place.nodeId()).isEmpty()) {
-            return Optional.of((_, copies) -> copies.drop(place, "node %s was removed".formatted(results.name(place))));
+            return Optional.of((_, copies) ->
+                    copies.drop(place, "node %s was removed".formatted(results.name(place))));
         }
         if (!place.isStore() && !results.isUp(place.nodeId())) {
             return Optional.empty();
         }
-        Set<VersionName> known = found.computeIfAbsent(place.nodeId(), _ -> ConcurrentHashMap.newKeySet());
+        Set<VersionName> known =
+                found.computeIfAbsent(place.nodeId(), _ -> ConcurrentHashMap.newKeySet());
         if (version.state() == Version.State.DELETED) {
             known.remove(name);
             return Optional.of((_, copies) -> copies.delete(place, "it was deleted"));
@@ -151,36 +167,54 @@ final class VersionKeeper {
     }
 
     /// A node that is only suspected still counts, so that a short silence copies nothing.
-    private Optional<Work> balance(VersionName name, Version version, List<Place> targets, Set<String> leaving) {
+    private Optional<Work> balance(
+            VersionName name, Version version, List<Place> targets, Set<String> leaving) {
         List<Place> staying =
                 version.places().stream()
-                        .filter(place -> views.node(place.nodeId())
-                                .filter(node -> node.state() != NodeState.LOST && !leaving.contains(node.spec().name()))
-                                .isPresent())
+                        .filter(place ->
+                                views.node(place.nodeId())
+                                        .filter(node ->
+                                                node.state() != NodeState.LOST
+                                                        && !leaving.contains(node.spec().name()))
+                                        .isPresent())
                         .toList();
-        if (staying.size() > COPIES && staying.stream().allMatch(place -> results.isUp(place.nodeId()))) {
-            return Optional.of((_, copies) -> copies.delete(staying.getLast(), "it has enough copies"));
+        if (staying.size() > COPIES
+                && staying.stream().allMatch(place -> results.isUp(place.nodeId()))) {
+            return Optional.of(
+                    (_, copies) -> copies.delete(staying.getLast(), "it has enough copies"));
         }
         if (version.places().contains(Place.STORE) || !version.isReadable(results::isUp)) {
             return Optional.empty();
         }
         boolean toNode = staying.size() < COPIES && !version.places().containsAll(targets);
         if (toNode || controller.resultStore().isPresent()) {
-            return Optional.of((_, copies) -> copy(copies, toNode ? ordered(targets, name, version) : List.of()));
+            return Optional.of((_, copies) ->
+                    copy(copies, toNode ? ordered(targets, name, version) : List.of()));
         }
-        String problem = staying.isEmpty() ? "no other node is up; set resultStore, add a node, or run `stoker result delete`" : "";
-        return problem.equals(version.problem()) ? Optional.empty() : Optional.of((_, copies) -> copies.report(problem, false));
+        String problem =
+                staying.isEmpty()
+                        ? "no other node is up; set resultStore, add a node, or run `stoker result delete`"
+                        : "";
+        return problem.equals(version.problem())
+                ? Optional.empty()
+                : Optional.of((_, copies) -> copies.report(problem, false));
     }
 
     private void copy(VersionCopies copies, List<Place> nodes) throws IOException {
         var failures = new ArrayList<ResultException>();
-        for (Place target : Stream.concat(controller.resultStore().map(_ -> Place.STORE).stream(), nodes.stream().limit(MAX_TARGETS)).toList()) {
+        for (Place target :
+                Stream.concat(
+                                controller.resultStore().map(_ -> Place.STORE).stream(),
+                                nodes.stream().limit(MAX_TARGETS))
+                        .toList()) {
             try {
                 copies.copy(target);
                 return;
             } catch (IOException failed) {
                 ResultException why = copies.at(target, failed);
-                boolean ofSource = why.kind() == ResultException.Kind.DAMAGED || why.kind() == ResultException.Kind.GONE;
+                boolean ofSource =
+                        why.kind() == ResultException.Kind.DAMAGED
+                                || why.kind() == ResultException.Kind.GONE;
                 if (ofSource && copies.repair()) {
                     return;
                 }
@@ -195,12 +229,17 @@ final class VersionKeeper {
         Thread.startVirtualThread(() -> {
             try (var sources = new PartSources(controller)) {
                 // The work that has just ended may have changed it since the look began.
-                if (results.named(name.id()).filter(now -> now.versions().contains(version)).isPresent()) {
+                if (results.named(name.id())
+                        .filter(now -> now.versions().contains(version))
+                        .isPresent()) {
                     run(name, version, work, sources);
                 }
             } catch (IOException | RuntimeException failed) {
                 LOG.debug("result {}: its copies are not in order yet", name.text(), failed);
-                long nanos = pauses.get(name) instanceof Pause last ? Math.min(2 * last.nanos(), MAX_PAUSE_NANOS) : FIRST_PAUSE_NANOS;
+                long nanos =
+                        pauses.get(name) instanceof Pause last
+                                ? Math.min(2 * last.nanos(), MAX_PAUSE_NANOS)
+                                : FIRST_PAUSE_NANOS;
                 pauses.put(name, new Pause(System.nanoTime(), nanos));
             } finally {
                 busy.remove(name);
@@ -208,15 +247,18 @@ final class VersionKeeper {
         });
     }
 
-    private void run(VersionName name, Version version, Work work, PartSources sources) throws IOException {
+    private void run(VersionName name, Version version, Work work, PartSources sources)
+            throws IOException {
         var copies = new VersionCopies(sources, results, name, version);
         try {
             work.run(sources, copies);
             pauses.remove(name);
         } catch (IOException failed) {
             ResultException why = ResultException.of(failed, ResultException.Kind.AWAY);
-            boolean isFinal = version.state() == Version.State.SAVING
-                    && (why.kind() == ResultException.Kind.GONE || why.kind() == ResultException.Kind.DAMAGED);
+            boolean isFinal =
+                    version.state() == Version.State.SAVING
+                            && (why.kind() == ResultException.Kind.GONE
+                                    || why.kind() == ResultException.Kind.DAMAGED);
             copies.report(String.valueOf(why.getMessage()), isFinal);
             if (!isFinal) {
                 throw failed;

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// Makes the first copy of a version, from its job's result or checkpoint.
-record VersionSaver(PartSources sources, ResultViews results, VersionCopies copies, Provenance from) {
+record VersionSaver(
+        PartSources sources, ResultViews results, VersionCopies copies, Provenance from) {
 
     /// A folder to be saved, and the disks that have it.
     private record Source(ResultFolder folder, Function<Place, Optional<ResultFolder>> onDisk) {}
@@ -33,11 +34,17 @@ record VersionSaver(PartSources sources, ResultViews results, VersionCopies copi
         }
         List<Source> all = from.isCheckpoint() ? checkpoint() : run();
         var failure = new ResultException(ResultException.Kind.AWAY, "no node is up");
-        for (Place node : nodes.stream().sorted(Comparator.comparing(one -> !hasAny(all, one))).limit(VersionKeeper.MAX_TARGETS).toList()) {
+        for (Place node :
+                nodes.stream()
+                        .sorted(Comparator.comparing(one -> !hasAny(all, one)))
+                        .limit(VersionKeeper.MAX_TARGETS)
+                        .toList()) {
             ResultPlan.Builder plan = ResultPlan.newBuilder();
             for (Source one : all) {
                 Optional<ResultFolder> local = one.onDisk().apply(results.placeOf(node.nodeId()));
-                plan.addLayersBuilder().setFolder(local.orElse(one.folder())).setLocal(local.isPresent());
+                plan.addLayersBuilder()
+                        .setFolder(local.orElse(one.folder()))
+                        .setLocal(local.isPresent());
             }
             try {
                 copies.save(plan.build(), node);
@@ -50,7 +57,8 @@ record VersionSaver(PartSources sources, ResultViews results, VersionCopies copi
     }
 
     private boolean hasAny(List<Source> all, Place node) {
-        return all.stream().anyMatch(one -> one.onDisk().apply(results.placeOf(node.nodeId())).isPresent());
+        return all.stream()
+                .anyMatch(one -> one.onDisk().apply(results.placeOf(node.nodeId())).isPresent());
     }
 
     /// A worker of an ended run may report its files when it stops.
@@ -58,17 +66,28 @@ record VersionSaver(PartSources sources, ResultViews results, VersionCopies copi
         Optional<JobResult> result = results.record(from.jobId());
         return results.views().job(from.jobId()).stream()
                 .flatMap(job -> job.attempts().stream())
-                .filter(attempt -> result.flatMap(one -> one.runOf(attempt.number())).map(RunResult::number).orElse(1) == from.run())
+                .filter(attempt ->
+                        result.flatMap(one -> one.runOf(attempt.number()))
+                                        .map(RunResult::number)
+                                        .orElse(1)
+                                == from.run())
                 .flatMap(attempt -> attempt.workers().stream())
                 .anyMatch(WorkerImage::holding);
     }
 
     private List<Source> checkpoint() throws IOException {
         var all = new ArrayList<Source>();
-        new CheckpointFolders(results.views(), from.jobId(), from.epoch(), from.step()).find(sources).forEach((folder, node) -> {
-            sources.addWork(folder, node);
-            all.add(new Source(folder, disk -> Optional.of(folder).filter(_ -> disk.nodeId() == node)));
-        });
+        new CheckpointFolders(results.views(), from.jobId(), from.epoch(), from.step())
+                .find(sources)
+                .forEach((folder, node) -> {
+                    sources.addWork(folder, node);
+                    all.add(
+                            new Source(
+                                    folder,
+                                    disk ->
+                                            Optional.of(folder)
+                                                    .filter(_ -> disk.nodeId() == node)));
+                });
         return all;
     }
 
@@ -76,18 +95,27 @@ record VersionSaver(PartSources sources, ResultViews results, VersionCopies copi
         JobResult result = results.record(from.jobId()).orElse(null);
         RunResult run = result == null ? null : from.runIn(result).orElse(null);
         if (result == null || run == null || run.needed().findAny().isEmpty()) {
-            throw new ResultException(ResultException.Kind.GONE, "job %d has left no file".formatted(from.jobId()));
+            throw new ResultException(
+                    ResultException.Kind.GONE, "job %d has left no file".formatted(from.jobId()));
         }
         List<String> missing = results.missing(run);
         if (!missing.isEmpty()) {
-            throw new ResultException(run.gone().isPresent() ? ResultException.Kind.GONE : ResultException.Kind.AWAY, missing.getFirst());
+            throw new ResultException(
+                    run.gone().isPresent() ? ResultException.Kind.GONE : ResultException.Kind.AWAY,
+                    missing.getFirst());
         }
         var all = new ArrayList<Source>();
         for (Part part : run.needed().toList()) {
             ResultFolder folder = sources.add(result, part).getFolder();
             // Strikes a place that has lost it, and checks the seal.
             sources.list(folder, ResultRequest.Listing.SEALED);
-            all.add(new Source(folder, disk -> ResultViews.localPlace(part, disk).map(place -> ResultViews.folder(result, part, place))));
+            all.add(
+                    new Source(
+                            folder,
+                            disk ->
+                                    ResultViews.localPlace(part, disk)
+                                            .map(place ->
+                                                    ResultViews.folder(result, part, place))));
         }
         return all;
     }

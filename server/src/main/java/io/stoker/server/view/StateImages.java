@@ -70,7 +70,7 @@ final class StateImages {
     volatile PolicySpec policy = PolicySpec.EMPTY_JOURNAL;
     volatile AccessBook access = AccessBook.of(AccessImage.NONE);
     volatile GeneratorSpec generator = GeneratorSpec.OFF;
-    
+
     volatile long index;
     volatile int featureLevel = FeatureLevel.FIRST;
     private final Map<String, Map<String, Resource>> resources = new ConcurrentHashMap<>();
@@ -221,9 +221,12 @@ final class StateImages {
 
     /// These events end or begin a run, or let its folders be sealed.
     private void touchResult(Event.JobEvent event) {
-        if (event instanceof Event.JobFinished || event instanceof Event.AllocationReleased || event instanceof Event.JobReopened
+        if (event instanceof Event.JobFinished
+                || event instanceof Event.AllocationReleased
+                || event instanceof Event.JobReopened
                 || event instanceof CheckpointsDiscarded
-                || event instanceof Event.JobForgotten && ofKind(JobResult.KIND).containsKey(Long.toString(event.jobId()))) {
+                || event instanceof Event.JobForgotten
+                        && ofKind(JobResult.KIND).containsKey(Long.toString(event.jobId()))) {
             touchedResources.add(Subject.of(JobResult.KIND, event.jobId()));
         }
     }
@@ -296,14 +299,18 @@ final class StateImages {
     }
 
     private void show(Subject subject, ClusterState state) {
-        ofKind(subject.kind()).compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
+        ofKind(subject.kind())
+                .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
     }
 
     /// No event names the records that the state drops at its limit.
     private void dropOldResults(ClusterState state) {
         if (state.results().size() >= Limits.RESULTS_KEPT
-                && ofKind(JobResult.KIND).size() > state.results().size() + Limits.RESULTS_KEPT / 100) {
-            ofKind(JobResult.KIND).keySet().removeIf(id -> !state.results().containsKey(Long.valueOf(id)));
+                && ofKind(JobResult.KIND).size()
+                        > state.results().size() + Limits.RESULTS_KEPT / 100) {
+            ofKind(JobResult.KIND)
+                    .keySet()
+                    .removeIf(id -> !state.results().containsKey(Long.valueOf(id)));
         }
     }
 

@@ -86,7 +86,7 @@ class EventVisibilityTest {
                     new Event.KeyUsed(new Command.IdempotencyKey("bo/schedule", 1), 0),
                     new Event.KeyForgotten("bo/k"),
                     new NamedResultChanged(new NamedResult("bo", "model", List.of(), 0, List.of())),
-new ResultChanged(JobResult.empty(1, JobSpec.named("job"), 0)),
+                    new ResultChanged(JobResult.empty(1, JobSpec.named("job"), 0)),
                     new Event.QueueDeleted("researchers", "root"),
                     new Event.ScheduleDeleted("nightly", "bo"),
                     new Event.ScheduleRan("nightly", 1, 2, 3),

@@ -77,8 +77,13 @@ record RequestPair(List<String> setUp, String first, String second, String read)
                     id = "" + List.copyOf(cluster.controller().views().faults()).getLast().id();
                 }
                 case "result" -> {
-                    var from = new Provenance(1, "train", "default", 0, 1, 1, "", "", false, List.of(), List.of());
-                    cluster.ask(at -> new NamedResultCommand.SaveResult(at, new VersionName("root", name, 0), from));
+                    var from =
+                            new Provenance(
+                                    1, "train", "default", 0, 1, 1, "", "", false, List.of(),
+                                    List.of());
+                    cluster.ask(at ->
+                            new NamedResultCommand.SaveResult(
+                                    at, new VersionName("root", name, 0), from));
                 }
                 case "sign-in" ->
                         cluster.ask(at ->

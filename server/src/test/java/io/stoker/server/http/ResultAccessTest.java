@@ -22,8 +22,10 @@ class ResultAccessTest {
 
     @BeforeEach
     void save() {
-        var from = new Provenance(1, "train", "default", 0, 1, 1, "", "", false, List.of(), List.of());
-        door.server.cluster.ask(at -> new NamedResultCommand.SaveResult(at, new VersionName("ada", "model", 0), from));
+        var from =
+                new Provenance(1, "train", "default", 0, 1, 1, "", "", false, List.of(), List.of());
+        door.server.cluster.ask(at ->
+                new NamedResultCommand.SaveResult(at, new VersionName("ada", "model", 0), from));
     }
 
     @AfterEach
@@ -32,11 +34,20 @@ class ResultAccessTest {
     }
 
     private int share(String token, String with) {
-        return door.send(token, "POST", MODEL + "/share" + OF_ADA, "{\"with\":[\"%s\"]}".formatted(with)).status();
+        return door.send(
+                        token,
+                        "POST",
+                        MODEL + "/share" + OF_ADA,
+                        "{\"with\":[\"%s\"]}".formatted(with))
+                .status();
     }
 
     private TestServer.Got submitReader(String token) {
-        return door.send(token, "POST", "/api/v1/jobs", "{\"run\":\"true\",\"inputs\":{\"model\":\"ada/model\"}}");
+        return door.send(
+                token,
+                "POST",
+                "/api/v1/jobs",
+                "{\"run\":\"true\",\"inputs\":{\"model\":\"ada/model\"}}");
     }
 
     @Test
@@ -48,13 +59,18 @@ class ResultAccessTest {
         assertThat(submitReader(bob).body()).contains("no result ada/model that bob may read");
 
         assertThat(share(ada, "bob")).isEqualTo(200);
-        assertThat(door.get(bob, MODEL + "/download" + OF_ADA).body()).contains("still being saved");
-        assertThat(submitReader(bob).json().at("/spec/namedInputs/model").asText()).isEqualTo("ada/model:1");
+        assertThat(door.get(bob, MODEL + "/download" + OF_ADA).body())
+                .contains("still being saved");
+        assertThat(submitReader(bob).json().at("/spec/namedInputs/model").asText())
+                .isEqualTo("ada/model:1");
         assertThat(share(bob, "cy")).isEqualTo(403);
         assertThat(door.send(bob, "DELETE", MODEL + OF_ADA, "").status()).isEqualTo(403);
 
         long job = submitReader(ada).json().at("/metadata/id").asLong();
-        assertThat(door.send(bob, "POST", MODEL + "/versions", "{\"job\":%d}".formatted(job)).status()).isEqualTo(403);
+        assertThat(
+                        door.send(bob, "POST", MODEL + "/versions", "{\"job\":%d}".formatted(job))
+                                .status())
+                .isEqualTo(403);
     }
 
     @Test
@@ -64,7 +80,8 @@ class ResultAccessTest {
         assertThat(share(ada, "queue:nlp")).isEqualTo(200);
 
         assertThat(door.get(bob, MODEL + OF_ADA).status()).isEqualTo(200);
-        assertThat(door.get(door.let("cy", AccessRole.SUBMITTER), MODEL + OF_ADA).status()).isEqualTo(404);
+        assertThat(door.get(door.let("cy", AccessRole.SUBMITTER), MODEL + OF_ADA).status())
+                .isEqualTo(404);
 
         door.send(admin, "DELETE", "/api/v1/queues/nlp", "");
         assertThat(door.get(ada, MODEL).json().get("sharedWith")).isEmpty();

@@ -11,9 +11,13 @@ import java.util.List;
 record ResultTour(RecordedCluster api) {
     void run() {
         var name = new VersionName("root", "model", 0);
-        var from = new Provenance(1, "train", "default", 0, 1, 40, "", "c0ffee", false, List.of(), List.of());
+        var from =
+                new Provenance(
+                        1, "train", "default", 0, 1, 40, "", "c0ffee", false, List.of(), List.of());
         api.apply(at -> new NamedResultCommand.SaveResult(at, name, from));
-        api.apply(at -> new NamedResultCommand.AddCopy(at, name.withNumber(1), new Part.Seal("5ea1", 2, 3), Place.STORE));
+        api.apply(at ->
+                new NamedResultCommand.AddCopy(
+                        at, name.withNumber(1), new Part.Seal("5ea1", 2, 3), Place.STORE));
         api.apply(at -> new NamedResultCommand.SaveResult(at, name, from));
         api.run(
                 """

@@ -29,7 +29,9 @@ final class ResultFields {
         String name = fields.made("result", "", () -> name(fields, job));
         ResultRules rules =
                 fields.made(
-                        "outputs", ResultRules.NONE, () -> new ResultRules(promised, keepMillis, inputs, name));
+                        "outputs",
+                        ResultRules.NONE,
+                        () -> new ResultRules(promised, keepMillis, inputs, name));
         JobSpec read = rules.equals(ResultRules.NONE) ? job : job.withResults(rules);
         return inputs.none() ? read.withInputs(List.of()) : read;
     }
@@ -39,7 +41,9 @@ final class ResultFields {
         if (name.isPresent()) {
             requireProgram(fields, "result", job);
             if (fields.has("array") || fields.has("matrix")) {
-                fields.wrong("result", "an array has a result for each task; save one with `stoker result save TASK NAME`");
+                fields.wrong(
+                        "result",
+                        "an array has a result for each task; save one with `stoker result save TASK NAME`");
             }
         }
         return name.map(one -> VersionName.requireName("result", one)).orElse("");
@@ -52,11 +56,16 @@ final class ResultFields {
             return rules.none(true).build();
         }
         if (value.filter(one -> !(one instanceof Tree.Entries)).isPresent()) {
-            fields.wrong("inputs", "expected none, or a map such as {model: NAME}, found " + value.get().described());
+            fields.wrong(
+                    "inputs",
+                    "expected none, or a map such as {model: NAME}, found "
+                            + value.get().described());
             return InputRules.DEFAULT;
         }
         var named = new ArrayList<InputRules.Named>();
-        fields.textMap("inputs").forEach((key, text) -> named.add(new InputRules.Named(key, VersionName.parse(text))));
+        fields.textMap("inputs")
+                .forEach((key, text) ->
+                        named.add(new InputRules.Named(key, VersionName.parse(text))));
         if (!named.isEmpty()) {
             requireProgram(fields, "inputs", job);
         }

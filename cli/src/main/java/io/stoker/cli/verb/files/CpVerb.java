@@ -50,7 +50,7 @@ public final class CpVerb extends NamedVerb {
                         "stoker cp 12: results   # all of its outputs; of an array, into results/INDEX",
                         "stoker cp 12:plots --rank 3 plots-3",
                         "stoker cp --checkpoint 12: saved",
- "stoker cp result:model:2 model   # a named result"));
+                        "stoker cp result:model:2 model   # a named result"));
     }
 
     @Override
@@ -59,7 +59,8 @@ public final class CpVerb extends NamedVerb {
                 spec,
                 "JOB:PATH LOCAL",
                 "A path in the job's outputs, or else in its own working directory; or result:NAME[:VERSION]; and where to put it.");
-        Options.text(spec, "N", "Only the folders of this rank, or of a member such as m4.", "--rank");
+        Options.text(
+                spec, "N", "Only the folders of this rank, or of a member such as m4.", "--rank");
         Options.text(
                 spec,
                 "N",
@@ -80,7 +81,8 @@ public final class CpVerb extends NamedVerb {
         }
         String[] source = words.getFirst().split(":", 2);
         if (source[0].equals("result")) {
-            return copyVersion(ResultVerb.parse(source[1]), session.path(words.getLast()), arguments, session);
+            return copyVersion(
+                    ResultVerb.parse(source[1]), session.path(words.getLast()), arguments, session);
         }
         Query query =
                 Query.NONE
@@ -115,7 +117,8 @@ public final class CpVerb extends NamedVerb {
         return report(copied, session);
     }
 
-    private static int copyVersion(VersionName name, Path local, Arguments arguments, Session session) {
+    private static int copyVersion(
+            VersionName name, Path local, Arguments arguments, Session session) {
         for (String option : List.of("--rank", "--attempt", "--partial", "--checkpoint")) {
             if (arguments.has(option)) {
                 throw CliFailure.usage(option + ": a named result is copied whole; leave it out");
@@ -124,7 +127,15 @@ public final class CpVerb extends NamedVerb {
         Jobs.Results results = Servers.client(arguments, session).results();
         ResultVerb.awaitSaved(results, name, session);
         Query query = ResultVerb.query(name, session).with("exact", "true");
-        return report(copy(() -> results.files(name.name(), query), name.text(), "", local, true, session), session);
+        return report(
+                copy(
+                        () -> results.files(name.name(), query),
+                        name.text(),
+                        "",
+                        local,
+                        true,
+                        session),
+                session);
     }
 
     private static int report(Copied copied, Session session) {
@@ -191,10 +202,22 @@ public final class CpVerb extends NamedVerb {
             Path local,
             boolean folder,
             Session session) {
-        return copy(() -> client.jobs().tunnel(source[0], "files", query), "job " + source[0], source[1], local, folder, session);
+        return copy(
+                () -> client.jobs().tunnel(source[0], "files", query),
+                "job " + source[0],
+                source[1],
+                local,
+                folder,
+                session);
     }
 
-    private static Copied copy(Supplier<Frames> tunnel, String owner, String path, Path local, boolean folder, Session session) {
+    private static Copied copy(
+            Supplier<Frames> tunnel,
+            String owner,
+            String path,
+            Path local,
+            boolean folder,
+            Session session) {
         try (Frames frames = tunnel.get()) {
             Path target = target(local, folder, path);
             ArchiveReader.Totals totals =
@@ -209,7 +232,9 @@ public final class CpVerb extends NamedVerb {
             List<String> missing = ChunkSender.expect(frames, Frames.Type.EXIT).words();
             missing.stream()
                     .filter(word -> !word.isEmpty())
-.forEach(word -> session.say(FolderEntry.deletionIn(word)
+                    .forEach(word ->
+                            session.say(
+                                    FolderEntry.deletionIn(word)
                                             .map(why -> "note: " + why)
                                             .orElseGet(() -> skipped(word))));
             return new Copied(
@@ -219,8 +244,7 @@ public final class CpVerb extends NamedVerb {
                     missing.stream().anyMatch(one -> FolderEntry.deletionIn(one).isPresent()));
         } catch (IOException failed) {
             throw new CliFailure(
-                    ExitCode.FAILURE,
-                    "%s: %s".formatted(owner, ArchiveReader.describe(failed)));
+                    ExitCode.FAILURE, "%s: %s".formatted(owner, ArchiveReader.describe(failed)));
         }
     }
 

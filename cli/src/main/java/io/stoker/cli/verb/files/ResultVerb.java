@@ -52,10 +52,15 @@ public final class ResultVerb {
                 Verb.of(
                         "save",
                         "Make a job's result the next version of a name.",
-                        List.of("stoker result save 12 model", "stoker result save 12 model --checkpoint"),
+                        List.of(
+                                "stoker result save 12 model",
+                                "stoker result save 12 model --checkpoint"),
                         spec -> {
                             Options.words(spec, "JOB NAME", "An ended job, and the name.");
-                            Options.flag(spec, "Save its newest checkpoint; the job may be running.", "--checkpoint");
+                            Options.flag(
+                                    spec,
+                                    "Save its newest checkpoint; the job may be running.",
+                                    "--checkpoint");
                             Options.outputAndServer(spec);
                         },
                         ResultVerb::save),
@@ -74,7 +79,10 @@ public final class ResultVerb {
                             Options.outputAndServer(spec);
                         },
                         ResultVerb::show),
-                sharing("share", "Let users, or the jobs and members of queues, read all versions.", true),
+                sharing(
+                        "share",
+                        "Let users, or the jobs and members of queues, read all versions.",
+                        true),
                 sharing("unshare", "End their access. Running workers keep their files.", false),
                 Verb.of(
                         "delete",
@@ -116,7 +124,8 @@ public final class ResultVerb {
     }
 
     /// {@return the result, once the version's first copy is made or has met a problem}
-    static Reply<ResultVersions> awaitSaved(Jobs.Results results, VersionName name, Session session) {
+    static Reply<ResultVersions> awaitSaved(
+            Jobs.Results results, VersionName name, Session session) {
         while (true) {
             Reply<ResultVersions> reply = results.get(name.name(), query(name, session));
             ResultVersion newest = reply.value().versions().getFirst();
@@ -139,19 +148,30 @@ public final class ResultVerb {
         }
         StokerClient client = Servers.client(arguments, session);
         String job = new JobNames(client, session).one(words.getFirst(), JobNames.Match.NEWEST);
-        ResultVersions begun = client.results().save(words.getLast(), new SaveRequest(job, arguments.has("--checkpoint"))).value();
-        var name = new VersionName(begun.owner(), begun.name(), begun.versions().getFirst().version());
+        ResultVersions begun =
+                client.results()
+                        .save(words.getLast(), new SaveRequest(job, arguments.has("--checkpoint")))
+                        .value();
+        var name =
+                new VersionName(begun.owner(), begun.name(), begun.versions().getFirst().version());
         Reply<ResultVersions> reply = awaitSaved(client.results(), name, session);
         ResultVersion saved = reply.value().versions().getFirst();
         if (!saved.state().equals("ready")) {
             throw new CliFailure(
                     ExitCode.FAILURE,
-                    (saved.state().equals("saving") ? "%s is not saved yet: %s; the cluster keeps trying" : "%s cannot be saved: %s")
+                    (saved.state().equals("saving")
+                                    ? "%s is not saved yet: %s; the cluster keeps trying"
+                                    : "%s cannot be saved: %s")
                             .formatted(name.text(), Cells.text(saved.problem())));
         }
         OutputFormat format = Listing.format(arguments);
         if (format == OutputFormat.TABLE) {
-            session.out().printf("Saved %s (%s, %s).%n", name.text(), Plural.of(saved.files(), "file"), CpVerb.size(saved.bytes()));
+            session.out()
+                    .printf(
+                            "Saved %s (%s, %s).%n",
+                            name.text(),
+                            Plural.of(saved.files(), "file"),
+                            CpVerb.size(saved.bytes()));
         } else {
             results().print(session, format, reply);
         }
@@ -170,17 +190,27 @@ public final class ResultVerb {
                         left("STATE", one -> newest.apply(one).state()),
                         right("SIZE", one -> CpVerb.size(newest.apply(one).bytes())),
                         left("SAVED", one -> Cells.time(newest.apply(one).savedAt())),
-                        left("SHARED", one -> one.sharedWith().isEmpty() ? null : String.join(",", one.sharedWith()))));
+                        left(
+                                "SHARED",
+                                one ->
+                                        one.sharedWith().isEmpty()
+                                                ? null
+                                                : String.join(",", one.sharedWith()))));
     }
 
     private static int list(Arguments arguments, Session session) {
-        results().print(session, Listing.format(arguments), Servers.client(arguments, session).results().list());
+        results()
+                .print(
+                        session,
+                        Listing.format(arguments),
+                        Servers.client(arguments, session).results().list());
         return ExitCode.OK;
     }
 
     private static int show(Arguments arguments, Session session) {
         VersionName name = parse(arguments.only("result"));
-        Reply<ResultVersions> reply = Servers.client(arguments, session).results().get(name.name(), query(name, session));
+        Reply<ResultVersions> reply =
+                Servers.client(arguments, session).results().get(name.name(), query(name, session));
         ResultVersions result = reply.value();
         OutputFormat format = Listing.format(arguments);
         if (format == OutputFormat.TABLE) {
@@ -195,23 +225,34 @@ public final class ResultVerb {
                                 right("FILES", ResultVersion::files),
                                 right("SIZE", one -> CpVerb.size(one.bytes())),
                                 left("SAVED", one -> Cells.time(one.savedAt())),
-                                left("COPIES", one -> one.copies().isEmpty() ? null : String.join(",", one.copies())),
+                                left(
+                                        "COPIES",
+                                        one ->
+                                                one.copies().isEmpty()
+                                                        ? null
+                                                        : String.join(",", one.copies())),
                                 left("FROM", ResultVerb::provenance)))
                 .print(session, format, reply.json(), result.versions());
         session.out().flush();
         result.versions().stream()
                 .filter(one -> one.problem() != null)
-                .forEach(one -> session.say("version %d: %s".formatted(one.version(), one.problem())));
+                .forEach(one ->
+                        session.say("version %d: %s".formatted(one.version(), one.problem())));
         return ExitCode.OK;
     }
 
     private static String provenance(ResultVersion version) {
-        var text = new StringJoiner(", ").add("job %d (%s)".formatted(version.job(), version.jobName()));
+        var text =
+                new StringJoiner(", ")
+                        .add("job %d (%s)".formatted(version.job(), version.jobName()));
         if (version.checkpoint()) {
-            text.add(version.step() == null ? "checkpoint" : "checkpoint of step " + version.step());
+            text.add(
+                    version.step() == null ? "checkpoint" : "checkpoint of step " + version.step());
         }
         if (version.commit() != null) {
-            text.add("commit %.12s%s".formatted(version.commit(), version.dirty() ? " with changes" : ""));
+            text.add(
+                    "commit %.12s%s"
+                            .formatted(version.commit(), version.dirty() ? " with changes" : ""));
         } else if (version.upload() != null) {
             text.add("upload %.19s".formatted(version.upload()));
         }
@@ -221,28 +262,44 @@ public final class ResultVerb {
     }
 
     private static String audience(ResultVersions result) {
-        return result.sharedWith().isEmpty() ? "private" : "shared with " + String.join(", ", result.sharedWith());
+        return result.sharedWith().isEmpty()
+                ? "private"
+                : "shared with " + String.join(", ", result.sharedWith());
     }
 
     private static int share(Arguments arguments, Session session, boolean shares) {
         VersionName name = parse(arguments.only("result"));
-        List<String> with = arguments.texts("--with").stream().flatMap(one -> Stream.of(one.split(",", -1))).toList();
+        List<String> with =
+                arguments.texts("--with").stream()
+                        .flatMap(one -> Stream.of(one.split(",", -1)))
+                        .toList();
         if (with.isEmpty() || name.number() != 0) {
-            throw CliFailure.usage("expected a name without a version, and --with, such as `model --with bob,queue:nlp`");
+            throw CliFailure.usage(
+                    "expected a name without a version, and --with, such as `model --with bob,queue:nlp`");
         }
-        ResultVersions result = Servers.client(arguments, session).results().share(name.name(), query(name, session), with, shares).value();
+        ResultVersions result =
+                Servers.client(arguments, session)
+                        .results()
+                        .share(name.name(), query(name, session), with, shares)
+                        .value();
         session.out().printf("%s/%s is %s.%n", result.owner(), result.name(), audience(result));
         return ExitCode.OK;
     }
 
     private static int delete(Arguments arguments, Session session) {
-        List<String> names = arguments.names("result", "expected a result or a version; `stoker results` lists them");
+        List<String> names =
+                arguments.names(
+                        "result", "expected a result or a version; `stoker results` lists them");
         names.forEach(ResultVerb::parse);
         Jobs.Results results = Servers.client(arguments, session).results();
-        return EachName.run("result", names, session, text -> {
-            VersionName name = parse(text);
-            results.delete(name.name(), query(name, session));
-            session.out().printf("Deleted %s.%n", text);
-        });
+        return EachName.run(
+                "result",
+                names,
+                session,
+                text -> {
+                    VersionName name = parse(text);
+                    results.delete(name.name(), query(name, session));
+                    session.out().printf("Deleted %s.%n", text);
+                });
     }
 }

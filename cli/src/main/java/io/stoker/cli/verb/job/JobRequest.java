@@ -83,8 +83,13 @@ public record JobRequest(
                 "Wait for other jobs, such as afterok:12,after:9+5m or singleton.",
                 "-d",
                 "--dependency");
-        Options.texts(spec, "KEY=RESULT", "A named result to read; or none, to take no results from dependencies.", "--inputs");
-        Options.text(spec, "NAME", "Save its result under this name when it completes.", "--result");
+        Options.texts(
+                spec,
+                "KEY=RESULT",
+                "A named result to read; or none, to take no results from dependencies.",
+                "--inputs");
+        Options.text(
+                spec, "NAME", "Save its result under this name when it completes.", "--result");
         Options.text(
                 spec,
                 "TASKS",
@@ -427,7 +432,8 @@ public record JobRequest(
         arguments.text("-p").ifPresent(priority -> flags.put("priority", scalar(priority)));
         text(arguments, "-q", flags, "queue");
         text(arguments, "--dependency", flags, "dependencies");
-        OptionPairs.inputs(arguments.texts("--inputs")).ifPresent(inputs -> flags.put("inputs", inputs));
+        OptionPairs.inputs(arguments.texts("--inputs"))
+                .ifPresent(inputs -> flags.put("inputs", inputs));
         text(arguments, "--result", flags, "result");
         text(arguments, "--array", flags, "array");
         OptionPairs.of(arguments.texts("--matrix"), "--matrix", Map.of())

@@ -12,8 +12,7 @@ import java.util.Optional;
 final class OptionPairs {
     private OptionPairs() {}
 
-    static Optional<Json> of(
-            List<String> words, String option, Map<String, String> inherited) {
+    static Optional<Json> of(List<String> words, String option, Map<String, String> inherited) {
         Map<String, Json> pairs = new LinkedHashMap<>();
         for (String word : words) {
             int equals = word.indexOf('=');
@@ -27,13 +26,13 @@ final class OptionPairs {
                     equals < 0 ? inherited.getOrDefault(word, "") : word.substring(equals + 1);
             pairs.put(key, Json.of(value));
         }
-        return pairs.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Json.Obj(pairs));
+        return pairs.isEmpty() ? Optional.empty() : Optional.of(new Json.Obj(pairs));
     }
 
     /// {@return the value of the job key `inputs`}
     static Optional<Json> inputs(List<String> words) {
-        return words.equals(List.of("none")) ? Optional.of(Json.of("none")) : of(words, "--inputs", Map.of());
+        return words.equals(List.of("none"))
+                ? Optional.of(Json.of("none"))
+                : of(words, "--inputs", Map.of());
     }
 }

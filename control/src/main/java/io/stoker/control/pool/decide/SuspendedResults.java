@@ -50,20 +50,27 @@ public final class SuspendedResults {
                 .filter(result ->
                         result.parts()
                                 .anyMatch(part ->
-                                        part.dependsOn(node.id(), id -> ResultEvolver.isUp(state, id))))
+                                        part.dependsOn(
+                                                node.id(), id -> ResultEvolver.isUp(state, id))))
                 .map(JobResult::jobId)
                 .findFirst()
-                .or(() -> state.namedResults().versions()
-                        .filter(one -> one.dependsOn(node.id(), id -> ResultEvolver.isUp(state, id)))
-                        .map(one -> one.from().jobId())
-                        .findFirst());
+                .or(() ->
+                        state.namedResults()
+                                .versions()
+                                .filter(one ->
+                                        one.dependsOn(
+                                                node.id(), id -> ResultEvolver.isUp(state, id)))
+                                .map(one -> one.from().jobId())
+                                .findFirst());
     }
 
     private static String message(Pool pool, Node node, long job) {
         return "it is suspended with the only copy of job %d's result; %sresume it with `%s`, or give its results up with `stoker pool update %s --disks-survive false`"
                 .formatted(
                         job,
-                        node.drained() && !PoolDecisions.drainedBy(pool.name(), node) ? "undrain and " : "",
+                        node.drained() && !PoolDecisions.drainedBy(pool.name(), node)
+                                ? "undrain and "
+                                : "",
                         pool.commandToResume(node.spec().name()),
                         pool.name());
     }

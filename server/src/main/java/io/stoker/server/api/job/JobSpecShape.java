@@ -109,8 +109,8 @@ public final class JobSpecShape {
                 spec.setupKey().orElse(null),
                 Matrix.of(spec).map(Matrix::lists).orElse(Map.of()),
                 List.copyOf(spec.privateVariables().names()),
- NamedInputs.texts(spec),
- Json.orNull(spec.results().name()));
+                NamedInputs.texts(spec),
+                Json.orNull(spec.results().name()));
     }
 
     private static JobSpecification.Preemption preemption(JobSpec spec) {

@@ -17,7 +17,8 @@ final class FileDownload {
 
     /// A first tunnel finds out what the path is. The body has its own, because it may never be
     /// written, as after `HEAD`.
-    static Reply reply(String wholeName, long modifiedAt, String path, Supplier<Duplex> tunnel) throws IOException {
+    static Reply reply(String wholeName, long modifiedAt, String path, Supplier<Duplex> tunnel)
+            throws IOException {
         boolean folder;
         try (Frames frames = Frames.over(tunnel.get())) {
             folder = export(frames).isFolder();

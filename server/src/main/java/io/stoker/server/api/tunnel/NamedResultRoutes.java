@@ -66,30 +66,79 @@ final class NamedResultRoutes {
     List<Route> routes() {
         Stream<Route> files =
                 Stream.of(
-                                Route.get(ONE + "/files", TAG, "With `Upgrade: stoker-tunnel`: sends a version's files", this::files)
-                                        .query("exact", "boolean", "also send times and hard links, for a client that reads them"),
-                                Route.get(ONE + "/download", TAG, "A version's file as an attachment, or a directory of up to 10,000 files as ZIP", this::download))
-                        .map(route -> route.query("path", "string", "relative to the version; default all of it").audited());
+                                Route.get(
+                                                ONE + "/files",
+                                                TAG,
+                                                "With `Upgrade: stoker-tunnel`: sends a version's files",
+                                                this::files)
+                                        .query(
+                                                "exact",
+                                                "boolean",
+                                                "also send times and hard links, for a client that reads them"),
+                                Route.get(
+                                        ONE + "/download",
+                                        TAG,
+                                        "A version's file as an attachment, or a directory of up to 10,000 files as ZIP",
+                                        this::download))
+                        .map(route ->
+                                route.query(
+                                                "path",
+                                                "string",
+                                                "relative to the version; default all of it")
+                                        .audited());
         Stream<Route> ofVersion =
                 Stream.concat(
                                 Stream.of(
-                                        Route.get(ONE, TAG, "A named result with its versions", this::get).replies(ResultVersions.class),
-                                        Route.delete(ONE, TAG, "Deletes a version, or all versions", this::delete)),
+                                        Route.get(
+                                                        ONE,
+                                                        TAG,
+                                                        "A named result with its versions",
+                                                        this::get)
+                                                .replies(ResultVersions.class),
+                                        Route.delete(
+                                                ONE,
+                                                TAG,
+                                                "Deletes a version, or all versions",
+                                                this::delete)),
                                 files)
                         .map(route -> route.query("version", "integer", "only this version"));
         Stream<Route> shares =
                 Stream.of(
-                                Route.post(ONE + "/share", TAG, "Lets users, or the jobs and members of queues, read a result", request -> share(request, true)),
-                                Route.post(ONE + "/unshare", TAG, "Ends their access", request -> share(request, false)))
-                        .map(route -> route.takes(ShareRequest.class).replies(ResultVersions.class));
+                                Route.post(
+                                        ONE + "/share",
+                                        TAG,
+                                        "Lets users, or the jobs and members of queues, read a result",
+                                        request -> share(request, true)),
+                                Route.post(
+                                        ONE + "/unshare",
+                                        TAG,
+                                        "Ends their access",
+                                        request -> share(request, false)))
+                        .map(route ->
+                                route.takes(ShareRequest.class).replies(ResultVersions.class));
         return Stream.of(
                         Stream.of(
-                                Route.get(ALL, TAG, "The named results that you may see", this::list).paged().lists(ResultVersions.class),
-                                Route.post(ONE + "/versions", TAG, "Begins to save a job's result or checkpoint as its user's next version", this::save)
+                                Route.get(
+                                                ALL,
+                                                TAG,
+                                                "The named results that you may see",
+                                                this::list)
+                                        .paged()
+                                        .lists(ResultVersions.class),
+                                Route.post(
+                                                ONE + "/versions",
+                                                TAG,
+                                                "Begins to save a job's result or checkpoint as its user's next version",
+                                                this::save)
                                         .takes(SaveRequest.class)
                                         .replies(ResultVersions.class)),
                         Stream.concat(ofVersion, shares)
-                                .map(route -> route.query("owner", "string", "default the caller").query("user", "string", "the default owner, as in a submission")))
+                                .map(route ->
+                                        route.query("owner", "string", "default the caller")
+                                                .query(
+                                                        "user",
+                                                        "string",
+                                                        "the default owner, as in a submission")))
                 .flatMap(Function.identity())
                 .map(route -> route.needs(AccessRole.SUBMITTER).from(Route.Source.LEADER))
                 .toList();
@@ -102,20 +151,29 @@ final class NamedResultRoutes {
                         || result.names(who.user())
                         || views.queues().stream()
                                 .map(QueueSpec::name)
-                                .filter(queue -> who.uses(queue) && result.queues().anyMatch(QueuePath.upward(queue)::contains))
+                                .filter(queue ->
+                                        who.uses(queue)
+                                                && result.queues()
+                                                        .anyMatch(
+                                                                QueuePath.upward(queue)::contains))
                                 .map(views::admission)
-                                .anyMatch(rules -> rules.members().isEmpty() || rules.hasMember(who.user(), views::user)));
+                                .anyMatch(rules ->
+                                        rules.members().isEmpty()
+                                                || rules.hasMember(who.user(), views::user)));
     }
 
     private boolean sees(Identity who, NamedResult result) {
-        return !result.shown().isEmpty() && (who.everywhere() && who.role().includes(AccessRole.OPERATOR) || reads(who, result));
+        return !result.shown().isEmpty()
+                && (who.everywhere() && who.role().includes(AccessRole.OPERATOR)
+                        || reads(who, result));
     }
 
     private static String name(Request request) {
         try {
             return VersionName.requireName("name", request.pathValue("name"));
         } catch (IllegalArgumentException wrong) {
-            throw new ProblemException(Problem.of(ProblemCode.INVALID_PARAMETER, String.valueOf(wrong.getMessage())));
+            throw new ProblemException(
+                    Problem.of(ProblemCode.INVALID_PARAMETER, String.valueOf(wrong.getMessage())));
         }
     }
 
@@ -128,21 +186,30 @@ final class NamedResultRoutes {
     }
 
     private static VersionName allVersions(Request request) {
-        return new VersionName(request.query().value("owner").orElseGet(() -> Callers.submitter(request)), name(request), 0);
+        return new VersionName(
+                request.query().value("owner").orElseGet(() -> Callers.submitter(request)),
+                name(request),
+                0);
     }
 
     /// A result that the caller may not see is one that does not exist.
     private NamedResult find(Request request, VersionName name) {
         return results.named(name.id())
-                .filter(result -> sees(request.caller(), result) && result.version(name.number()).isPresent())
-                .orElseThrow(() -> new ProblemException(Problem.of(
-                        ProblemCode.UNKNOWN_RESULT,
-                        "there is no result %.200s that you may read; `stoker results` lists them".formatted(name.text()))));
+                .filter(result ->
+                        sees(request.caller(), result) && result.version(name.number()).isPresent())
+                .orElseThrow(() ->
+                        new ProblemException(
+                                Problem.of(
+                                        ProblemCode.UNKNOWN_RESULT,
+                                        "there is no result %.200s that you may read; `stoker results` lists them"
+                                                .formatted(name.text()))));
     }
 
     private Reply list(Request request) {
         List<NamedResult> seen =
-                whole.views().resources(NamedResult.KIND, NamedResult.class).stream().filter(one -> sees(request.caller(), one)).toList();
+                whole.views().resources(NamedResult.KIND, NamedResult.class).stream()
+                        .filter(one -> sees(request.caller(), one))
+                        .toList();
         return Listing.of(request.query())
                 .page(
                         "ResultList",
@@ -157,27 +224,45 @@ final class NamedResultRoutes {
 
     private Reply shown(Request request, VersionName name) {
         NamedResult result = find(request, name);
-        return Reply.json(shape.of(result, name.number() == 0 ? result.shown().reversed() : result.version(name.number()).stream().toList()));
+        return Reply.json(
+                shape.of(
+                        result,
+                        name.number() == 0
+                                ? result.shown().reversed()
+                                : result.version(name.number()).stream().toList()));
     }
 
     private Reply save(Request request) {
         String name = name(request);
-        SaveRequest asked = Bodies.fields(request, fields -> {
-            if (!fields.has("job")) {
-                fields.missing("job", "expected the number of a job");
-            }
-            return new SaveRequest(fields.text("job").orElse(""), fields.truth("checkpoint").orElse(false));
-        });
-        JobImage shown = JobNumbers.job(JobNumbers.of(asked.job().toString(), controller.views()), controller.views());
+        SaveRequest asked =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            if (!fields.has("job")) {
+                                fields.missing("job", "expected the number of a job");
+                            }
+                            return new SaveRequest(
+                                    fields.text("job").orElse(""),
+                                    fields.truth("checkpoint").orElse(false));
+                        });
+        JobImage shown =
+                JobNumbers.job(
+                        JobNumbers.of(asked.job().toString(), controller.views()),
+                        controller.views());
         controller.requireAccess(new TunnelRequest(0, shown.id(), 0, 0, OutputRoutes.FILES, ""));
-        Provenance from = Boolean.TRUE.equals(asked.checkpoint()) ? ofCheckpoint(shown) : ofResult(shown);
+        Provenance from =
+                Boolean.TRUE.equals(asked.checkpoint()) ? ofCheckpoint(shown) : ofResult(shown);
         var version = new VersionName(shown.spec().user(), name, 0);
-        long number = new Asking(controller).ask(at -> new NamedResultCommand.SaveResult(at, version, from)).subject();
+        long number =
+                new Asking(controller)
+                        .ask(at -> new NamedResultCommand.SaveResult(at, version, from))
+                        .subject();
         return shown(request, version.withNumber((int) number));
     }
 
     private static Provenance ofCheckpoint(JobImage job) {
-        return job.checkpoints().newest()
+        return job.checkpoints()
+                .newest()
                 .filter(_ -> JobInputs.hasOutputs(job.spec()))
                 .map(saved -> Provenance.ofCheckpoint(job.id(), job.spec(), saved))
                 .orElseThrow(() -> refused(job, "it has reported no checkpoint"));
@@ -188,32 +273,46 @@ final class NamedResultRoutes {
             throw refused(job, "it is an array; name one of its tasks");
         }
         if (!job.state().terminal()) {
-            throw refused(job, "its result can be saved once it has ended; `--checkpoint` saves its checkpoint");
+            throw refused(
+                    job,
+                    "its result can be saved once it has ended; `--checkpoint` saves its checkpoint");
         }
         return Provenance.ofRun(job.id(), job.spec(), results.of(job).current().number());
     }
 
     private static ProblemException refused(JobImage job, String why) {
-        return new ProblemException(Problem.of(new Rejection.WrongState(job.id(), job.state(), why)));
+        return new ProblemException(
+                Problem.of(new Rejection.WrongState(job.id(), job.state(), why)));
     }
 
     private Reply share(Request request, boolean shares) {
- VersionName name = allVersions(request);
+        VersionName name = allVersions(request);
         List<String> with = Bodies.fields(request, NamedResultRoutes::with);
         find(request, name);
-        new Asking(controller).change(request, UnaryOperator.identity(), at -> new NamedResultCommand.ShareResult(at, name, with, shares));
+        new Asking(controller)
+                .change(
+                        request,
+                        UnaryOperator.identity(),
+                        at -> new NamedResultCommand.ShareResult(at, name, with, shares));
         return shown(request, name);
     }
 
     private static List<String> with(Fields fields) {
         List<String> with = fields.texts("with").orElse(List.of());
         if (with.isEmpty() || with.size() > NamedResult.MAX_SHARES) {
-            fields.wrong("with", "expected 1 to %d users and queues, such as [ada, queue:nlp], found %d".formatted(NamedResult.MAX_SHARES, with.size()));
+            fields.wrong(
+                    "with",
+                    "expected 1 to %d users and queues, such as [ada, queue:nlp], found %d"
+                            .formatted(NamedResult.MAX_SHARES, with.size()));
         }
         with.stream()
                 .filter(one -> !one.matches("[^\\p{Cntrl}\\s,]{1,%d}".formatted(User.MAX_NAME)))
                 .limit(1)
-                .forEach(one -> fields.wrong("with", "expected USER or queue:QUEUE, of at most %d characters without spaces, found '%.100s'".formatted(User.MAX_NAME, one)));
+                .forEach(one ->
+                        fields.wrong(
+                                "with",
+                                "expected USER or queue:QUEUE, of at most %d characters without spaces, found '%.100s'"
+                                        .formatted(User.MAX_NAME, one)));
         return with;
     }
 
@@ -228,15 +327,20 @@ final class NamedResultRoutes {
         VersionName name = named(request);
         NamedResult result = find(request, name);
         if (!reads(request.caller(), result)) {
-            throw new NotAllowedException("%s has not shared %s with you".formatted(name.owner(), name.name()));
+            throw new NotAllowedException(
+                    "%s has not shared %s with you".formatted(name.owner(), name.name()));
         }
         Version version = result.version(name.number()).orElseThrow();
         if (version.state() != Version.State.READY) {
-            throw new ProblemException(Problem.of(
-                    ProblemCode.UNKNOWN_FILE,
-                    "%s %s".formatted(
-                            name.withNumber(version.number()).text(),
-                            version.isFailed() ? "has no files: " + version.problem() : "is still being saved; try again")));
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UNKNOWN_FILE,
+                            "%s %s"
+                                    .formatted(
+                                            name.withNumber(version.number()).text(),
+                                            version.isFailed()
+                                                    ? "has no files: " + version.problem()
+                                                    : "is still being saved; try again")));
         }
         return version;
     }
@@ -247,7 +351,10 @@ final class NamedResultRoutes {
         return tunnels.connect(
                 request.caller(),
                 new TunnelRequest(0, version.from().jobId(), 0, 0, OutputRoutes.FILES, ""),
-                () -> Optional.of(LocalTunnel.open(frames -> reading.sendVersion(name, version, frames))));
+                () ->
+                        Optional.of(
+                                LocalTunnel.open(
+                                        frames -> reading.sendVersion(name, version, frames))));
     }
 
     private Reply files(Request request) {
@@ -259,9 +366,15 @@ final class NamedResultRoutes {
         Version version = readable(request);
         try {
             return FileDownload.reply(
-                    name(request) + "-" + version.number(), version.savedAt(), OutputRoutes.path(request), () -> open(request, version, false));
+                    name(request) + "-" + version.number(),
+                    version.savedAt(),
+                    OutputRoutes.path(request),
+                    () -> open(request, version, false));
         } catch (IOException failed) {
-            throw new ProblemException(Problem.of(ProblemCode.UNKNOWN_FILE, "%s: %s".formatted(named(request).text(), failed.getMessage())));
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UNKNOWN_FILE,
+                            "%s: %s".formatted(named(request).text(), failed.getMessage())));
         }
     }
 }

@@ -16,7 +16,12 @@ record NamedResultShape(ResultViews results) {
 
     ResultVersions of(NamedResult result, List<Version> versions) {
         return new ResultVersions(
-                V1, "Result", result.name(), result.owner(), result.sharedWith(), result.shown().size(),
+                V1,
+                "Result",
+                result.name(),
+                result.owner(),
+                result.sharedWith(),
+                result.shown().size(),
                 versions.stream().map(this::of).toList());
     }
 

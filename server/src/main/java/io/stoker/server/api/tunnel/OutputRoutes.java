@@ -98,7 +98,11 @@ final class OutputRoutes {
                                 "A job's file as an attachment, or a directory of up to 10,000 files as ZIP",
                                 this::download)
                         .query("partial", "boolean", "send what can be read of a partial result")
-.query("checkpoint", "boolean", "send its newest checkpoint in place of its result").audited(),
+                        .query(
+                                "checkpoint",
+                                "boolean",
+                                "send its newest checkpoint in place of its result")
+                        .audited(),
                 Route.delete(
                                 "/api/v1/jobs/{id}/outputs",
                                 "jobs",
@@ -126,11 +130,10 @@ final class OutputRoutes {
                 .query("attempt", "integer", "one of the job's last attempts; default the newest");
     }
 
-
-
     private Reply acceptPartial(Request request) {
         JobImage job = JobNumbers.job(request, controller.views());
-        new Asking(controller).ask(at -> new ResultCommand.AcceptPartial(at, job.id(), Callers.by(request)));
+        new Asking(controller)
+                .ask(at -> new ResultCommand.AcceptPartial(at, job.id(), Callers.by(request)));
         return Reply.json(ResultShape.of(job, whole.views()).orElse(ResultShape.EMPTY));
     }
 
@@ -193,7 +196,9 @@ final class OutputRoutes {
         JobImage job = JobNumbers.job(request, controller.views());
         var reading = new FolderReading(whole, path(request), exact);
         return tunnels.connect(
-                request.caller(), target, () -> Optional.of(LocalTunnel.open(frames -> reading.sendCheckpoint(job, frames))));
+                request.caller(),
+                target,
+                () -> Optional.of(LocalTunnel.open(frames -> reading.sendCheckpoint(job, frames))));
     }
 
     private Duplex send(ResultReading reading, Request request, boolean exact) {
@@ -215,12 +220,15 @@ final class OutputRoutes {
             return Optional.of(
                     reading.below("").isEmpty()
                             ? reading.missing().getFirst()
-                            : "its result is partial: %s; `--partial` copies the rest".formatted(reading.missing().getFirst()));
+                            : "its result is partial: %s; `--partial` copies the rest"
+                                    .formatted(reading.missing().getFirst()));
         }
         if (!path.isEmpty() && items.isEmpty()) {
             return Optional.of("there is no '%s' in its result".formatted(path));
         }
-        return Optional.of("'%s': expected a file or folder, found a link; name its target".formatted(path))
+        return Optional.of(
+                        "'%s': expected a file or folder, found a link; name its target"
+                                .formatted(path))
                 .filter(_ -> !path.isEmpty() && items.getFirst().is(ResultEntry.Kind.LINK));
     }
 
@@ -249,10 +257,12 @@ final class OutputRoutes {
             }
         } else {
             List<String> words = answer(target, LIST_SECONDS).words();
-            entries = words.stream()
-                    .filter(word -> !word.isEmpty() && FolderEntry.deletionIn(word).isEmpty())
-                    .map(FolderEntry::parse)
-                    .toList();
+            entries =
+                    words.stream()
+                            .filter(word ->
+                                    !word.isEmpty() && FolderEntry.deletionIn(word).isEmpty())
+                            .map(FolderEntry::parse)
+                            .toList();
             missing = words.stream().findFirst().flatMap(FolderEntry::deletionIn);
         }
         return Reply.json(
@@ -260,25 +270,39 @@ final class OutputRoutes {
                         Names.node(controller.views(), target.nodeId()),
                         entries.stream()
                                 .limit(FolderEntry.MAX_LISTED)
-                                .map(one -> new OutputListing.Entry(one.name(), one.type(), one.bytes(), Json.time(one.modifiedAt())))
+                                .map(one ->
+                                        new OutputListing.Entry(
+                                                one.name(),
+                                                one.type(),
+                                                one.bytes(),
+                                                Json.time(one.modifiedAt())))
                                 .toList(),
                         entries.size() > FolderEntry.MAX_LISTED,
                         missing.orElse(null)));
     }
 
-    private List<FolderEntry> entries(List<MergedResult.Item> items, String path, TunnelRequest target) {
+    private List<FolderEntry> entries(
+            List<MergedResult.Item> items, String path, TunnelRequest target) {
         if (!path.isEmpty() && (items.isEmpty() || !items.getFirst().is(ResultEntry.Kind.FOLDER))) {
-            throw new ProblemException(Problem.of(
-                    ProblemCode.UNKNOWN_FILE,
-                    "job %d: '%s': expected a folder, found %s".formatted(target.jobId(), path, items.isEmpty() ? "none" : "a file")));
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UNKNOWN_FILE,
+                            "job %d: '%s': expected a folder, found %s"
+                                    .formatted(
+                                            target.jobId(),
+                                            path,
+                                            items.isEmpty() ? "none" : "a file")));
         }
         return items.stream()
                 .filter(item -> ResultPaths.text(ResultPaths.parent(item.path())).equals(path))
                 .limit(FolderEntry.MAX_LISTED + 1)
                 .map(item ->
                         new FolderEntry(
-                                ResultPaths.text(item.path().substring(item.path().lastIndexOf('/') + 1)),
-                                item.is(ResultEntry.Kind.FILE) ? "file" : item.is(ResultEntry.Kind.FOLDER) ? "folder" : "other",
+                                ResultPaths.text(
+                                        item.path().substring(item.path().lastIndexOf('/') + 1)),
+                                item.is(ResultEntry.Kind.FILE)
+                                        ? "file"
+                                        : item.is(ResultEntry.Kind.FOLDER) ? "folder" : "other",
                                 item.entry().getSize(),
                                 TimeUnit.NANOSECONDS.toMillis(item.entry().getModifiedNanos())))
                 .toList();
@@ -306,7 +330,8 @@ final class OutputRoutes {
                 try {
                     controller.requireAccess(target);
                     // A node that has left has passed its results on.
-                    if (whole.views().node(place.nodeId()).isPresent() && nodes.add(place.nodeId())) {
+                    if (whole.views().node(place.nodeId()).isPresent()
+                            && nodes.add(place.nodeId())) {
                         deleted.add(ask(target, DELETE_SECONDS));
                     }
                 } catch (ProblemException unreachable) {
@@ -319,8 +344,11 @@ final class OutputRoutes {
                 copies.delete(result);
             }
         } catch (IOException failed) {
-            failures.add(new ProblemException(
-                    Problem.of(ProblemCode.WORKER_UNREACHABLE, "job %d: %s".formatted(job.id(), failed.getMessage()))));
+            failures.add(
+                    new ProblemException(
+                            Problem.of(
+                                    ProblemCode.WORKER_UNREACHABLE,
+                                    "job %d: %s".formatted(job.id(), failed.getMessage()))));
         }
         if (!failures.isEmpty()) {
             throw failures.getFirst();
@@ -331,7 +359,11 @@ final class OutputRoutes {
     private void requireUnneeded(JobImage job) {
         if (results.beingSaved().contains(job.id())) {
             throw new ProblemException(
-                    Problem.of(new Rejection.WrongState(job.id(), job.state(), "its result is being saved under a name; `stoker results` shows it")));
+                    Problem.of(
+                            new Rejection.WrongState(
+                                    job.id(),
+                                    job.state(),
+                                    "its result is being saved under a name; `stoker results` shows it")));
         }
         long folder = job.spec().task().map(task -> task.arrayId()).orElse(job.id());
         boolean read =
@@ -367,9 +399,8 @@ final class OutputRoutes {
                 | TimeoutException
                 | InterruptedException failed) {
             opened.thenAccept(Duplex::close);
-            throw tunnels.unreachable(target, failed instanceof IOException ? failed : failed.getCause());
+            throw tunnels.unreachable(
+                    target, failed instanceof IOException ? failed : failed.getCause());
         }
     }
-
-
 }

@@ -55,7 +55,7 @@ public final class TunnelRoutes implements ResourceApi {
     private final Controller controller;
     private final Predicate<Identity> stillLetsIn;
     private final OutputRoutes outputs;
- private final NamedResultRoutes named;
+    private final NamedResultRoutes named;
     private final Consoles consoles =
             new Consoles(request -> connect(request.caller(), target(request, "exec")));
     private final Map<String, Integer> open = new HashMap<>();
@@ -63,20 +63,27 @@ public final class TunnelRoutes implements ResourceApi {
     /// @param stillLetsIn whether a token has neither expired nor been revoked
     public TunnelRoutes(Controller controller, Controller whole, Predicate<Identity> stillLetsIn) {
         this.outputs = new OutputRoutes(controller, whole, this);
- this.named = new NamedResultRoutes(controller, whole, this);
+        this.named = new NamedResultRoutes(controller, whole, this);
         this.controller = controller;
         this.stillLetsIn = stillLetsIn;
     }
 
     @Override
     public List<Route> routes() {
-        return Stream.of(tunnels(), outputs.routes(), named.routes(), consoles.routes()).flatMap(List::stream).toList();
+        return Stream.of(tunnels(), outputs.routes(), named.routes(), consoles.routes())
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override
     public List<EventFamily<?>> events() {
-        return List.of(new EventFamily<>(ResultChanged.class, e -> EventText.of("the result of job %d changed", e.result().jobId())),
- new EventFamily<>(NamedResultChanged.class, e -> EventText.of("the result %s changed", e.subject().id())));
+        return List.of(
+                new EventFamily<>(
+                        ResultChanged.class,
+                        e -> EventText.of("the result of job %d changed", e.result().jobId())),
+                new EventFamily<>(
+                        NamedResultChanged.class,
+                        e -> EventText.of("the result %s changed", e.subject().id())));
     }
 
     private List<Route> tunnels() {
@@ -94,7 +101,9 @@ public final class TunnelRoutes implements ResourceApi {
                                 "one of the job's last attempts; default the newest"),
                 route("port", "connects to a port that a worker listens on")
                         .query("port", "string", "a number, or a name from the job's `ports`"),
-                route(OutputRoutes.FILES, "sends a file or directory that a running or ended job has made")
+                route(
+                                OutputRoutes.FILES,
+                                "sends a file or directory that a running or ended job has made")
                         .query(
                                 "path",
                                 "string",
@@ -103,9 +112,15 @@ public final class TunnelRoutes implements ResourceApi {
                                 "attempt",
                                 "integer",
                                 "one of the job's last attempts; default the newest")
-.query("partial", "boolean", "send what can be read of a partial result")
-.query("checkpoint", "boolean", "send its newest checkpoint in place of its result")
-.query("exact", "boolean", "also send times and hard links, for a client that reads them"));
+                        .query("partial", "boolean", "send what can be read of a partial result")
+                        .query(
+                                "checkpoint",
+                                "boolean",
+                                "send its newest checkpoint in place of its result")
+                        .query(
+                                "exact",
+                                "boolean",
+                                "also send times and hard links, for a client that reads them"));
     }
 
     private Route route(String kind, String what) {
@@ -138,7 +153,8 @@ public final class TunnelRoutes implements ResourceApi {
 
     /// Files stay when an attempt has ended.
     TunnelRequest target(JobImage job, Request.Query query, String kind) {
-        boolean files = List.of(OutputRoutes.FILES, OutputRoutes.LIST, OutputRoutes.LOCATE).contains(kind);
+        boolean files =
+                List.of(OutputRoutes.FILES, OutputRoutes.LIST, OutputRoutes.LOCATE).contains(kind);
         boolean stored =
                 files
                         || kind.equals(STDOUT)
@@ -163,7 +179,9 @@ public final class TunnelRoutes implements ResourceApi {
                                 "\0",
                                 job.spec().user(),
                                 folder(job, attempt, worker),
-                                kind.equals(OutputRoutes.LOCATE) ? "" : query.value("path").orElse(""))
+                                kind.equals(OutputRoutes.LOCATE)
+                                        ? ""
+                                        : query.value("path").orElse(""))
                         : kind.equals("port") ? query.value("port").orElse("") : "";
         return new TunnelRequest(
                 worker.nodeId(), job.id(), attempt.epoch(), worker.rank(), kind, argument);
@@ -172,7 +190,10 @@ public final class TunnelRoutes implements ResourceApi {
     private String folder(JobImage job, AttemptImage attempt, Allocation worker) {
         var results = new ResultViews(controller.views());
         JobResult result = results.of(job);
-        int run = results.hasOldAgent(worker.nodeId()) ? 1 : result.runOf(attempt.number()).map(RunResult::number).orElse(1);
+        int run =
+                results.hasOldAgent(worker.nodeId())
+                        ? 1
+                        : result.runOf(attempt.number()).map(RunResult::number).orElse(1);
         return JobResult.folder(result.folder(), run);
     }
 
