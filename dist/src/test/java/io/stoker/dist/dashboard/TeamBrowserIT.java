@@ -299,6 +299,25 @@ class TeamBrowserIT {
     }
 
     @Test
+    void aUserDownloadsSharesAndDeletesANamedResult() {
+        submit("{name: 'fit', run: 'echo good > $STOKER_OUTPUT_DIR/weights', result: 'model'}");
+        show(ada, "results");
+        ada.waitForSelector("results-screen td:has-text('ready')");
+        ada.click("results-screen button.name");
+        assertThat(ada.waitForDownload(() -> ada.click("results-screen a[download]")).suggestedFilename())
+                .isEqualTo("model-1.zip");
+
+        ada.fill("results-screen [name=with]", "ben");
+        ada.click("results-screen button:text-is('Share')");
+        ada.waitForSelector("results-screen button:has-text('Unshare ben')");
+        inspect("results");
+
+        ada.locator("results-screen button:text-is('Delete')").first().click();
+        ada.click("dialog button:text-is('Delete')");
+        ada.waitForSelector("results-screen :text('No named results')");
+    }
+
+    @Test
     void aUserIsOfferedNeitherSimulationNorAdministration() {
         show(admin, "reservations");
         Map.of("name", "talk", "start", "2099-01-01T10:00", "gpus", "4", "users", "ada, ben")
