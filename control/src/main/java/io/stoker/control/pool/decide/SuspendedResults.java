@@ -38,9 +38,10 @@ public final class SuspendedResults {
                         was.status().members().stream().map(member -> member.node()))
                 .filter(name -> was.spec().includes(name) && !stays.test(name))
                 .flatMap(name ->
-                        Stream.ofNullable(state.knownNode(name))
-                                .flatMap(node -> loss(state, node).stream())
-                                .map(why -> "decommission node %s first: %s".formatted(name, why)))
+                        Optional.ofNullable(state.knownNode(name))
+                                .flatMap(node -> loss(state, node))
+                                .map(why -> "decommission node %s first: %s".formatted(name, why))
+                                .stream())
                 .findFirst();
     }
 
