@@ -126,7 +126,7 @@ def skypilot_finds_what_its_setup_wrote() -> None:
     write("sky.yaml", f"workdir: sky\nsetup: '{setup}'\nrun: echo $(<code.txt); rm code.txt")
     for _ in range(2):
         assert result(sh("stoker import skypilot sky.yaml >sky.job; stoker submit sky.job --parsable")) == "code more"
-    assert sh("cat count") == "x"
+    assert sh("cat count") == "x\nx"
 
 
 def ssh_serves_the_tools_of_openssh() -> None:
