@@ -52,8 +52,6 @@ public final class JobSpecShape {
 
     public static JobSpecification of(JobSpec spec) {
         WorkerRequest worker = spec.worker();
-        int ranks = spec.launch().ranksPerWorker();
-        Interactive interactive = Interactive.of(spec.labels());
         return new JobSpecification(
                 Json.lower(spec.kind()),
                 Json.lower(spec.realm()),
@@ -88,15 +86,15 @@ public final class JobSpecShape {
                 Json.orNull(spec.output().file()),
                 MpiJob.is(spec) ? MpiJob.WORD : spec.launch().launcher().word(),
                 Json.orNull(ScriptImage.of(spec)),
-                ranks > 0 ? ranks : null,
+                spec.launch().ranksPerWorker() > 0 ? spec.launch().ranksPerWorker() : null,
                 Json.orNull(spec.logs().progressPattern()),
                 Json.secondsOrNull(spec.logs().keepMillis()),
                 spec.results().promised(),
                 Json.secondsOrNull(spec.results().keepMillis()),
                 spec.output().append(),
                 Json.orNull(NodeSelector.of(spec)),
-                interactive.ports(),
-                Json.secondsOrNull(interactive.idleMillis()),
+                Interactive.of(spec.labels()).ports(),
+                Json.secondsOrNull(Interactive.of(spec.labels()).idleMillis()),
                 WorkerSize.optedIn(spec),
                 Notification.of(spec.environment()).map(JobSpecShape::notification).orElse(null),
                 JobFeature.UPLOAD.usedBy(spec) ? spec.environment().get(JobFiles.UPLOAD) : null,

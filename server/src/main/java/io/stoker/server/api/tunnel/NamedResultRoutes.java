@@ -64,28 +64,6 @@ final class NamedResultRoutes {
     }
 
     List<Route> routes() {
-        Stream<Route> files =
-                Stream.of(
-                                Route.get(
-                                                ONE + "/files",
-                                                TAG,
-                                                "With `Upgrade: stoker-tunnel`: sends a version's files",
-                                                this::files)
-                                        .query(
-                                                "exact",
-                                                "boolean",
-                                                "also send times and hard links, for a client that reads them"),
-                                Route.get(
-                                        ONE + "/download",
-                                        TAG,
-                                        "A version's file as an attachment, or a directory of up to 10,000 files as ZIP",
-                                        this::download))
-                        .map(route ->
-                                route.query(
-                                                "path",
-                                                "string",
-                                                "relative to the version; default all of it")
-                                        .audited());
         Stream<Route> ofVersion =
                 Stream.concat(
                                 Stream.of(
@@ -100,7 +78,7 @@ final class NamedResultRoutes {
                                                 TAG,
                                                 "Deletes a version, or all versions",
                                                 this::delete)),
-                                files)
+                                fileRoutes())
                         .map(route -> route.query("version", "integer", "only this version"));
         Stream<Route> shares =
                 Stream.of(
@@ -142,6 +120,30 @@ final class NamedResultRoutes {
                 .flatMap(Function.identity())
                 .map(route -> route.needs(AccessRole.SUBMITTER).from(Route.Source.LEADER))
                 .toList();
+    }
+
+    private Stream<Route> fileRoutes() {
+        return                 Stream.of(
+                                Route.get(
+                                                ONE + "/files",
+                                                TAG,
+                                                "With `Upgrade: stoker-tunnel`: sends a version's files",
+                                                this::files)
+                                        .query(
+                                                "exact",
+                                                "boolean",
+                                                "also send times and hard links, for a client that reads them"),
+                                Route.get(
+                                        ONE + "/download",
+                                        TAG,
+                                        "A version's file as an attachment, or a directory of up to 10,000 files as ZIP",
+                                        this::download))
+                        .map(route ->
+                                route.query(
+                                                "path",
+                                                "string",
+                                                "relative to the version; default all of it")
+                                        .audited());
     }
 
     private boolean reads(Identity who, NamedResult result) {
