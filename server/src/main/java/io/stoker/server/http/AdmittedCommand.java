@@ -321,9 +321,14 @@ public final class AdmittedCommand {
     private JobSpec namedInputs(JobSpec job) {
         Function<String, Optional<NamedResult>> results =
                 id -> controller.views().resource(NamedResult.KIND, id, NamedResult.class);
-        InputRules.of(job)
-                .named()
-                .forEach(input -> refuse(NamedInputs.refusal(input, job, results)));
+        for (InputRules.Named input : InputRules.of(job).named()) {
+            Optional<String> refusal = NamedInputs.refusal(input, job, results);
+            if (refusal.isPresent()) {
+                // Access is refused first, or a job with another's `user` would reveal her results.
+                Asking.await(controller.dryRun(commandAt));
+            }
+            refuse(refusal);
+        }
         return schedule ? job : NamedInputs.fixed(job, results);
     }
 

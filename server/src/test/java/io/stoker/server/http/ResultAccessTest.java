@@ -74,6 +74,15 @@ class ResultAccessTest {
     }
 
     @Test
+    void aJobInAnothersNameRevealsNoResult() {
+        String job = "{\"run\":\"true\",\"user\":\"ada\",\"inputs\":{\"m\":\"%s\"}}";
+
+        assertThat(door.send(bob, "POST", "/api/v1/jobs", job.formatted("model")).status())
+                .isEqualTo(door.send(bob, "POST", "/api/v1/jobs", job.formatted("other")).status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void aQueueStandsForItsMembers() {
         String admin = door.let("boss", AccessRole.ADMIN);
         door.send(admin, "PUT", "/api/v1/queues/nlp", "{\"admission\":{\"members\":[\"bob\"]}}");
