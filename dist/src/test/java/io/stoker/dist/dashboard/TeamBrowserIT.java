@@ -304,7 +304,9 @@ class TeamBrowserIT {
         show(ada, "results");
         ada.waitForSelector("results-screen td:has-text('ready')");
         ada.click("results-screen button.name");
-        assertThat(ada.waitForDownload(() -> ada.click("results-screen a[download]")).suggestedFilename())
+        assertThat(
+                        ada.waitForDownload(() -> ada.click("results-screen a[download]"))
+                                .suggestedFilename())
                 .isEqualTo("model-1.zip");
 
         ada.fill("results-screen [name=with]", "ben");

@@ -123,27 +123,24 @@ final class NamedResultRoutes {
     }
 
     private Stream<Route> fileRoutes() {
-        return                 Stream.of(
-                                Route.get(
-                                                ONE + "/files",
-                                                TAG,
-                                                "With `Upgrade: stoker-tunnel`: sends a version's files",
-                                                this::files)
-                                        .query(
-                                                "exact",
-                                                "boolean",
-                                                "also send times and hard links, for a client that reads them"),
-                                Route.get(
-                                        ONE + "/download",
+        return Stream.of(
+                        Route.get(
+                                        ONE + "/files",
                                         TAG,
-                                        "A version's file as an attachment, or a directory of up to 10,000 files as ZIP",
-                                        this::download))
-                        .map(route ->
-                                route.query(
-                                                "path",
-                                                "string",
-                                                "relative to the version; default all of it")
-                                        .audited());
+                                        "With `Upgrade: stoker-tunnel`: sends a version's files",
+                                        this::files)
+                                .query(
+                                        "exact",
+                                        "boolean",
+                                        "also send times and hard links, for a client that reads them"),
+                        Route.get(
+                                ONE + "/download",
+                                TAG,
+                                "A version's file as an attachment, or a directory of up to 10,000 files as ZIP",
+                                this::download))
+                .map(route ->
+                        route.query("path", "string", "relative to the version; default all of it")
+                                .audited());
     }
 
     private boolean reads(Identity who, NamedResult result) {
