@@ -10,7 +10,7 @@ const WORDS = { cancel: 'cancelled', hold: 'held', release: 'released', requeue:
 
 /**
  * @param {any} shown a job, or an array
- * @returns {Promise<any>} the job, or one of its tasks, that has a checkpoint from which it may start or not
+ * @returns {Promise<any>} the job, or one of its tasks, that has a checkpoint
  */
 async function leavingCheckpoint(shown) {
   const { metadata, status } = shown;

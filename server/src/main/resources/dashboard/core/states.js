@@ -36,7 +36,6 @@ const upper = (name) => String(name ?? '').toUpperCase();
 
 export const jobState = (name) => JOB[upper(name)] ?? unknown(name);
 export const nodeState = (display) => NODE[upper(display)] ?? unknown(display);
-export const JOB_STATES = Object.keys(JOB);
 export const isLive = (name) => ['PENDING', 'SCHEDULED', 'RUNNING'].includes(upper(name));
 
 const FAULT = {

@@ -1,4 +1,4 @@
-import { Part } from '../core/part.js';
+import { Part, html } from '../core/part.js';
 
 /**
  * @typedef {object} Job
@@ -26,3 +26,15 @@ export class JobPanel extends Part {
     return `/api/v1/jobs/${this.job.metadata.id}/${rest}`;
   }
 }
+
+/**
+ * A panel that is closed until somebody opens it. The browser remembers the choice for all jobs.
+ * @param {string} title
+ * @param {unknown} content
+ */
+export const fold = (
+  title,
+  content,
+) => html`<details class="panel fold" .open=${localStorage.getItem(`stoker-open ${title}`) === 'true'}
+  @toggle=${(/** @type {{target: HTMLDetailsElement}} */ event) => localStorage.setItem(`stoker-open ${title}`, String(event.target.open))}>
+  <summary><h2>${title}</h2></summary>${content}</details>`;

@@ -7,7 +7,7 @@ import { isLive } from '../core/states.js';
 import { bytes, dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
 import { clockMark, dateMark, jobMark, problemMark, realmMark, warningMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
-import { fold } from '../parts/fold.js';
+import { fold } from '../parts/job-panel.js';
 import { lossMark, requestText, timeLeftMark } from '../parts/job-words.js';
 import { hasFailed, lastError } from '../parts/last-error.js';
 import { advice } from '../parts/advice.js';
@@ -34,7 +34,7 @@ const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`
 /** @param {{state: string, files: number, bytes: number, places: string[], missing: string[]}} result */
 const resultFacts = (result) => html`${fact('Result', `${result.state}${result.files ? `, ${plural(result.files, 'file')}, ${bytes(result.bytes)}` : ''}`)}
   ${result.places.length ? fact('Stored on', result.places.join(', ')) : ''}
-  ${result.missing.length ? html`<div class="whole"><dt>Missing</dt>${result.missing.map((why) => html`<dd>${why}</dd>`)}</div>` : ''}`;
+  ${result.missing.length ? fact('Missing', result.missing.join('; ')) : ''}`;
 const panel = (title, body) => html`<section class="panel"><header><h2>${title}</h2></header><div class="body">${body}</div></section>`;
 const nodeLinks = (nodes, most) => html`<span class="mono">${nodes.slice(0, most).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `)}${
   nodes.length > most ? `and ${nodes.length - most} more` : ''}</span>`;

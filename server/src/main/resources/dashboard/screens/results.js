@@ -1,6 +1,6 @@
 import { call, get, post, query } from '../core/api.js';
 import { follow } from '../core/download.js';
-import { bytes, count } from '../core/format.js';
+import { bytes } from '../core/format.js';
 import { Fresh, Part, html, nothing } from '../core/part.js';
 import { mayAdminister, mayOperate, myName } from '../core/roles.js';
 import { link } from '../core/router.js';
@@ -10,18 +10,8 @@ import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing, table } from '../parts/table.js';
 
 /**
- * @typedef {object} Version
- * @property {number} version
- * @property {string} state
- * @property {string} savedAt
- * @property {number} bytes
- * @property {string[]} copies
- * @property {?string} problem
- * @property {number} job
- * @property {string} jobName
- * @property {boolean} checkpoint
- * @property {?string} commit
- * @property {string[]} namedInputs
+ * @typedef {{version: number, state: string, savedAt: string, bytes: number, copies: string[], problem: ?string,
+ *   job: number, jobName: string, checkpoint: boolean, commit: ?string, namedInputs: string[]}} Version
  * @typedef {{name: string, owner: string, sharedWith: string[], versionCount: number, versions: Version[]}} Result
  */
 
@@ -123,7 +113,7 @@ class ResultsScreen extends Part {
     const columns = [
       ['Result', (one) => html`<button class="plain small name" @click=${() => this.open(one)}>${one.name}</button>`],
       ['Owner', ({ owner }) => owner],
-      ['Versions', ({ versionCount }) => count(versionCount), 'num'],
+      ['Versions', ({ versionCount }) => String(versionCount), 'num'],
       ['State', ({ versions }) => stateOf(versions[0])],
       ['Size', ({ versions }) => bytes(versions[0].bytes), 'num'],
       ['Saved', ({ versions }) => dateMark(versions[0].savedAt)],
