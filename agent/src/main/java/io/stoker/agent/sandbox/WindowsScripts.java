@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Scripts that were saved on Windows. A shell takes their line endings and byte order mark for
 /// parts of its commands, and may still exit with 0. The worker's copy of an upload is converted. A
@@ -54,12 +55,18 @@ public final class WindowsScripts {
     /// Refuses a job whose one command starts such a script, by itself or with a shell.
     ///
     /// @param work where the worker starts
+    /// @param reads hears of the file first, because its file system may hang
     public static void requireNone(
-            JobSpec job, Path work, Enclosure enclosure, Optional<JobUser> user)
+            JobSpec job,
+            Path work,
+            Enclosure enclosure,
+            Optional<JobUser> user,
+            Consumer<Path> reads)
             throws IOException, Program.NotRunnable {
         Optional<String> script =
                 script(words(job.workload()))
                         .filter(name -> job.launch().image().isEmpty() || !name.startsWith("/"));
+        script.map(work::resolve).ifPresent(reads);
         if (script.isPresent()
                 && JobUser.filesOf(user).test(work.resolve(script.get()), Files::isRegularFile)
                 && ChosenFolders.succeeds(

@@ -115,7 +115,8 @@ final class ProgramSteps {
             if (launch.unpacked) {
                 WrittenFiles.begin(directory);
             }
-            WindowsScripts.requireNone(launch.job(), launch.work, enclosure, launch.user);
+            WindowsScripts.requireNone(
+                    launch.job(), launch.work, enclosure, launch.user, launch::waitsFor);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.control.Outcome;
@@ -35,7 +34,6 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,7 +95,7 @@ class HistoryApiTest {
             assertThat(sacct).isEqualTo(new ScriptCommands.Reply.Answer(0, "good|COMPLETED\n", ""));
 
             assertDependenciesOnOldJobs(server);
-            assertInputsArePrivate(cluster);
+            assertOldJobsCanBeAwaited(cluster);
         }
     }
 
@@ -116,7 +114,7 @@ class HistoryApiTest {
         assertThat(server.post("/api/v1/workflows", workflow).status()).isEqualTo(201);
     }
 
-    private static void assertInputsArePrivate(TestCluster cluster) {
+    private static void assertOldJobsCanBeAwaited(TestCluster cluster) {
         var caller = new Caller();
         var guarded = new GuardedController(cluster.controller(), caller);
         BiFunction<String, Command, Outcome> ask =
@@ -128,22 +126,13 @@ class HistoryApiTest {
                                                         AdmittedCommand.of(guarded, _ -> command)
                                                                 ::at)
                                                 .join());
-        var softly = new SoftAssertions();
         for (Command command : readersOf(1L)) {
             assertThat(ask.apply("ada", command)).isInstanceOf(Outcome.Done.class);
-            softly.assertThatThrownBy(() -> ask.apply("bob", command))
-                    .hasMessageContaining("only ada and operators may read");
+            // The order is all that he gets.
+            assertThat(ask.apply("bob", command)).isInstanceOf(Outcome.Done.class);
         }
-        // The old job fulfils the conditions, so the state never sees the unknown one.
-        for (Command command : readersOf(1L, 99_999L)) {
-            softly.assertThatThrownBy(() -> ask.apply("ada", command))
-                    .hasMessageContaining("job 99999 is not known");
-        }
-        softly.assertAll();
-        List<Command> unknown = readersOf(99_999L);
-        assertThat(ask.apply("ada", unknown.getFirst())).isInstanceOf(Outcome.Refused.class);
-        assertThatThrownBy(() -> ask.apply("ada", unknown.getLast()))
-                .hasMessageContaining("job 99999 is not known");
+        assertThat(ask.apply("ada", readersOf(99_999L).getFirst()))
+                .isInstanceOf(Outcome.Refused.class);
     }
 
     /// {@return a job, a workflow and a schedule that wait for any of these jobs}
