@@ -38,24 +38,28 @@ final class ResultFields {
 
     private static String name(Fields fields, JobSpec job) {
         Optional<String> name = fields.text("result");
-        if (name.isPresent()) {
-            requireProgram(fields, "result", job);
-            if (fields.has("array") || fields.has("matrix")) {
-                fields.wrong(
-                        "result",
-                        "an array has a result for each task; save one with `stoker result save TASK NAME`");
-            }
+        if (name.isEmpty()) {
+            return "";
         }
-        return name.map(one -> VersionName.requireName("result", one)).orElse("");
+        requireProgram(fields, "result", job);
+        if (fields.has("array") || fields.has("matrix")) {
+            fields.wrong(
+                    "result",
+                    "an array has a result for each task; save one with `stoker result save TASK NAME`");
+        }
+        return VersionName.requireName("result", name.get());
     }
 
     private static InputRules inputs(Fields fields, JobSpec job) {
-        InputRulesBuilder rules = InputRulesBuilder.builder(InputRules.DEFAULT);
         Optional<Tree> value = fields.tree("inputs");
-        if (value.orElse(null) instanceof Tree.Scalar word && word.text().equals("none")) {
+        if (value.isEmpty()) {
+            return InputRules.DEFAULT;
+        }
+        InputRulesBuilder rules = InputRulesBuilder.builder(InputRules.DEFAULT);
+        if (value.get() instanceof Tree.Scalar word && word.text().equals("none")) {
             return rules.none(true).build();
         }
-        if (value.filter(one -> !(one instanceof Tree.Entries)).isPresent()) {
+        if (!(value.get() instanceof Tree.Entries)) {
             fields.wrong(
                     "inputs",
                     "expected none, or a map such as {model: NAME}, found "
