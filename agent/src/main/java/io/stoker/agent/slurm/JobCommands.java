@@ -25,6 +25,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ final class JobCommands {
     private final Consumer<GangWord> gang;
     private final ThreadPoolExecutor thread;
     private final AtomicBoolean passing = new AtomicBoolean();
+    private final AtomicInteger unhandledWords = new AtomicInteger();
     private final ControllerAsks controller;
     private final Map<WorkerKey, ScriptSteps> scripts = new HashMap<>();
     private final ScheduledExecutorService timer;
@@ -277,7 +279,18 @@ final class JobCommands {
             workers.steps()
                     .requeues(new WorkerKey(word.getJobId(), word.getEpoch(), word.getToRank()));
         }
-        later(() -> take(word));
+        unhandledWords.incrementAndGet();
+        later(() -> {
+            try {
+                take(word);
+            } finally {
+                unhandledWords.decrementAndGet();
+            }
+        });
+    }
+
+    boolean hasUnhandledWords() {
+        return unhandledWords.get() > 0;
     }
 
     /// Takes an answer of the controller.

@@ -11,7 +11,9 @@ import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,6 +82,14 @@ public final class SlurmDesk implements AutoCloseable {
         if (closed) {
             return;
         }
+        // A step's start can arrive before its worker runs. If the job were dropped while that is
+        // handled, a repeated start would run beside it on another thread.
+        Set<Long> kept = new HashSet<>();
+        jobs.forEach((jobId, job) -> {
+            if (job.hasUnhandledWords()) {
+                kept.add(jobId);
+            }
+        });
         Map<Long, Map<WorkerKey, Path>> asking = new HashMap<>();
         workers.asking()
                 .forEach((key, folder) ->
@@ -87,7 +97,8 @@ public final class SlurmDesk implements AutoCloseable {
         asking.keySet().forEach(this::of);
         // A job that has ended gets a last look, and its idle thread then ends.
         jobs.forEach((jobId, job) -> job.look(asking.getOrDefault(jobId, Map.of())));
-        jobs.keySet().retainAll(asking.keySet());
+        kept.addAll(asking.keySet());
+        jobs.keySet().retainAll(kept);
     }
 
     @GuardedBy("this")
