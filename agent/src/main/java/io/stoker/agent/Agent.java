@@ -171,7 +171,10 @@ public final class Agent implements AutoCloseable {
         this.tunnels =
                 new TunnelDesk(
                         processes.access(),
-                        new ResultDesk(processes.inputs().results(), checkpoints.files()),
+                        new ResultDesk(
+                                processes.inputs().results(),
+                                checkpoints.files(),
+                                checkpoints.peerSecret()),
                         use.meters(),
                         timer,
                         key ->
@@ -218,7 +221,7 @@ public final class Agent implements AutoCloseable {
                                 this::serve,
                                 this::stream,
                                 this::received));
-        processes.inputs().connect(copies, link.uploads());
+        processes.inputs().connect(copies, link.uploads(), checkpoints.peerSecret());
         this.outputs = new OutputWatch(directories.workers(), running, this::say);
         this.launches =
                 new Launches(

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ElasticPool;
+import io.stoker.agent.peer.PeerServer;
+import io.stoker.agent.result.ResultChunks;
 import io.stoker.agent.start.Restored;
 import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.Kept;
@@ -152,6 +154,10 @@ public final class CheckpointKeeper implements AutoCloseable {
         Periodic.schedule(background, this::tidy, TIDY_SECONDS, TIDY_SECONDS, TimeUnit.SECONDS);
     }
 
+    public PeerSecret peerSecret() {
+        return secret;
+    }
+
     private static void deleteHalfRestored(Path jobs) {
         try {
             CheckpointStore.deleteHalfRestored(jobs);
@@ -256,10 +262,14 @@ public final class CheckpointKeeper implements AutoCloseable {
                 server =
                         Optional.of(
                                 PeerServer.start(
-                                        store, settings.address(), secret, this::forgetIfDamaged));
+                                        store,
+                                        folder -> new ResultChunks(settings.directories(), folder),
+                                        settings.address(),
+                                        secret,
+                                        this::forgetIfDamaged));
             } catch (IOException taken) {
                 LOG.error(
-                        "other nodes cannot read checkpoints from {}: {}; check this node's address",
+                        "other nodes cannot read checkpoints and results from {}: {}; check this node's address",
                         settings.address(),
                         taken.toString());
             }

@@ -1,5 +1,6 @@
 package io.stoker.agent.checkpoints;
 
+import io.stoker.agent.peer.Peer;
 import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.Kept;
 import io.stoker.agent.store.chunk.ContentId;

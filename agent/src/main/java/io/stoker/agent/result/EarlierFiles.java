@@ -138,7 +138,8 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
                                     + ArchiveReader.describe(unreadable));
             return;
         }
-        Function<ResultLayer, ResultSource> sources = layer -> layer.getLocal() ? results : leader;
+        ResultSource remote = worker.remote(leader);
+        Function<ResultLayer, ResultSource> sources = layer -> layer.getLocal() ? results : remote;
         var inherited = ResultRequest.Inherited.newBuilder().setWorker(worker.name());
         for (ResultLayer layer : plan.getLayersList()) {
             try {

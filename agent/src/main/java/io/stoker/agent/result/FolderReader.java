@@ -24,6 +24,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -140,6 +141,17 @@ final class FolderReader implements Closeable {
             throw changed(entry);
         }
         return hashed.setHashes(hashes.toByteString()).build();
+    }
+
+    byte[] read(FileChunk wanted) throws IOException {
+        ResultEntry entry = wanted.file();
+        try (SeekableByteChannel file = open(entry)) {
+            if (file.size() != entry.getSize()) {
+                throw changed(entry);
+            }
+            return Arrays.copyOf(
+                    chunk(file, entry, entry.getSize(), wanted.number()).array(), wanted.length());
+        }
     }
 
     /// The map of a database can have a terabyte of holes.

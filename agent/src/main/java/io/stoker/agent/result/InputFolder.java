@@ -9,7 +9,6 @@ import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
 import io.stoker.protocol.proto.ResultPlan;
 import io.stoker.protocol.proto.ResultRequest;
-import io.stoker.protocol.result.Exchange;
 import io.stoker.protocol.result.Manifests;
 import io.stoker.protocol.result.MergedResult;
 import io.stoker.protocol.result.ResultException;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,17 +35,30 @@ import java.util.stream.Stream;
 /// Makes one folder of the layers that a worker reads as one input.
 ///
 /// @param input the job whose result it is; 0 for a named result
+/// @param mounted whether the worker gets the folder that it has used last as a read-only mount
 record InputFolder(
         NodeResults results,
         InputCopies copies,
         StartingWorker worker,
         long input,
-        Exchange leader) {
+        ResultSource remote,
+        BooleanSupplier mounted) {
 
     /// {@return the folder in place if it is all here, else a copy, which is made unless it is
     /// here}
     Path of(ResultPlan plan) throws IOException {
-        List<ResultLayer> layers = plan.getLayersList();
+        Path folder = find(plan.getLayersList());
+        for (ResultLayer layer : plan.getLayersList()) {
+            // A merged folder has hard links to the originals.
+            if (isOriginal(layer) && layer.getEnded() && !mounted.getAsBoolean()) {
+                WriteProtection.apply(
+                        PartFolder.of(results.directories(), layer.getFolder()), results.locks());
+            }
+        }
+        return folder;
+    }
+
+    private Path find(List<ResultLayer> layers) throws IOException {
         if (inPlace(layers).orElse(null) instanceof Path original) {
             copies.use(worker.directory(), original);
             return original;
@@ -93,7 +106,7 @@ record InputFolder(
                 input != 0 || first.getLocal() ? Optional.empty() : otherCopy(first);
         if (other.isPresent()) {
             try {
-                write(layers, place, _ -> new CachedFiles(leader, other.get()));
+                write(layers, place, _ -> new CachedFiles(remote, other.get()));
                 return;
             } catch (TreeCopy.LayerFailure changedOrRemoved) {
                 // The leader has it.
@@ -111,11 +124,11 @@ record InputFolder(
     }
 
     /// The leader's manifest checks each chunk of them.
-    private record CachedFiles(Exchange leader, PartFolder copy) implements ResultSource {
+    private record CachedFiles(ResultSource remote, PartFolder copy) implements ResultSource {
         @Override
         public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
                 throws IOException {
-            return leader.list(folder, listing);
+            return remote.list(folder, listing);
         }
 
         @Override
@@ -211,7 +224,7 @@ record InputFolder(
     }
 
     private ResultSource source(ResultLayer layer) {
-        return layer.getLocal() ? results : leader;
+        return layer.getLocal() ? results : remote;
     }
 
     private void write(

@@ -2,6 +2,7 @@ package io.stoker.agent.result;
 
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.trust.PeerSecret;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.protocol.proto.ResultPlan;
 import io.stoker.protocol.proto.ResultRequest;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a starting worker the results of the jobs that it has waited for, or keeps it from
@@ -25,15 +27,16 @@ public final class NodeInputs {
     private final NodeResults results;
     private volatile @Nullable Connection connection;
 
-    private record Connection(InputCopies copies, NodeUploads.Source controllers) {}
+    private record Connection(
+            InputCopies copies, NodeUploads.Source controllers, PeerSecret secret) {}
 
     public NodeInputs(Directories directories) {
         this.results = new NodeResults(directories);
     }
 
     /// Must be called before the first start of a job with inputs or earlier files.
-    public void connect(InputCopies copies, NodeUploads.Source controllers) {
-        connection = new Connection(copies, controllers);
+    public void connect(InputCopies copies, NodeUploads.Source controllers, PeerSecret secret) {
+        connection = new Connection(copies, controllers, secret);
     }
 
     public NodeResults results() {
@@ -44,10 +47,16 @@ public final class NodeInputs {
         return Objects.requireNonNull(connection).controllers();
     }
 
+    public PeerSecret secret() {
+        return Objects.requireNonNull(connection).secret();
+    }
+
     /// {@return the folder of one input}
     ///
+    /// @param mounted whether the worker will get it as a read-only mount
     /// @throws Program.NotRunnable if it is gone or damaged, or this node has no room for it
-    public Path find(StartingWorker worker, long input) throws IOException, Program.NotRunnable {
+    public Path find(StartingWorker worker, long input, BooleanSupplier mounted)
+            throws IOException, Program.NotRunnable {
         InputCopies copies = Objects.requireNonNull(connection).copies();
         return worker.order().recovery().result().emptyInputs().contains(input)
                 ? copies.empty()
@@ -56,17 +65,19 @@ public final class NodeInputs {
                         ResultRequest.Input.newBuilder()
                                 .setWorker(worker.name())
                                 .setJobId(input)
-                                .build());
+                                .build(),
+                        mounted);
     }
 
     /// {@return the folder of the named result under a key of `inputs`}
     public Path find(StartingWorker worker, String key) throws IOException, Program.NotRunnable {
         return find(
                 worker,
-                ResultRequest.Input.newBuilder().setWorker(worker.name()).setKey(key).build());
+                ResultRequest.Input.newBuilder().setWorker(worker.name()).setKey(key).build(),
+                () -> true);
     }
 
-    private Path find(StartingWorker worker, ResultRequest.Input request)
+    private Path find(StartingWorker worker, ResultRequest.Input request, BooleanSupplier mounted)
             throws IOException, Program.NotRunnable {
         InputCopies copies = Objects.requireNonNull(connection).copies();
         long failedAt = 0;
@@ -80,7 +91,12 @@ public final class NodeInputs {
                         plan.getLayersCount() == 0
                                 ? copies.empty()
                                 : new InputFolder(
-                                                results, copies, worker, request.getJobId(), leader)
+                                                results,
+                                                copies,
+                                                worker,
+                                                request.getJobId(),
+                                                worker.remote(leader),
+                                                mounted)
                                         .of(plan);
                 plan.getNotesList().forEach(worker.directory()::explain);
                 return folder;

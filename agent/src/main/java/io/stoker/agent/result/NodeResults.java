@@ -111,6 +111,7 @@ public final class NodeResults implements ResultSource {
                                         .setAttempt(folder.getAttempt() - (earlier ? 1 : 0))
                                         .build());
         FolderScan found = scan(part);
+        WriteProtection.restoreModes(part, found.entries());
         List<ResultEntry> entries = dated(found.entries(), start);
         entries.removeIf(entry -> earlier && entry.getAttempt() >= folder.getAttempt());
         return ResultManifest.newBuilder()

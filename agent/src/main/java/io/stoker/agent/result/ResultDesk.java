@@ -5,6 +5,7 @@ import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.FileSync;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.store.KeptFiles;
+import io.stoker.agent.trust.PeerSecret;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.model.edge.FileModes;
 import io.stoker.protocol.proto.ResultFolder;
@@ -30,7 +31,7 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /// Answers the leader's requests about this node's results.
-public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
+public record ResultDesk(NodeResults results, KeptFiles checkpoints, PeerSecret secret) {
 
     /// Returns by a failure, when the leader closes the tunnel.
     public void serve(Exchange leader) throws IOException {
@@ -54,10 +55,10 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
             ResultManifest manifest = results.list(request.getSeal(), ResultRequest.Listing.SEALED);
             leader.send(ResultCodec.encode(Manifests.seal(manifest)));
         } else if (request.hasStore()) {
-            store(request.getStore(), leader);
+            store(request.getStore(), new RemoteFiles(leader, secret));
             leader.send(ResultRequest.newBuilder().setDone(true).build());
         } else if (request.hasSave()) {
-            save(request.getSave(), leader);
+            save(request.getSave(), new RemoteFiles(leader, secret));
             leader.send(ResultRequest.newBuilder().setDone(true).build());
         } else if (request.hasCheck()) {
             check(request.getCheck());
@@ -72,28 +73,28 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
         }
     }
 
-    private void store(ResultFolder folder, Exchange leader) throws IOException {
+    private void store(ResultFolder folder, ResultSource remote) throws IOException {
         boolean named = folder.getKind() == ResultFolder.Kind.NAMED;
         create(
                 named ? folder : folder.toBuilder().setKind(ResultFolder.Kind.COPY).build(),
                 partial -> {
                     ResultManifest manifest =
                             Manifests.checked(
-                                    folder, leader.list(folder, ResultRequest.Listing.SEALED));
+                                    folder, remote.list(folder, ResultRequest.Listing.SEALED));
                     var layers =
                             new LinkedHashMap<>(
                                     Map.of(
                                             ResultLayer.newBuilder().setFolder(folder).build(),
                                             manifest));
-                    copy(MergedResult.stored(layers), partial, _ -> leader);
+                    copy(MergedResult.stored(layers), partial, _ -> remote);
                     return manifest;
                 });
     }
 
     /// Makes a version's first copy, which is one tree with a manifest of its own.
-    private void save(ResultRequest.Save save, Exchange leader) throws IOException {
+    private void save(ResultRequest.Save save, ResultSource remote) throws IOException {
         Function<ResultLayer, ResultSource> sources =
-                layer -> layer.getLocal() ? new NodeFolders(results, checkpoints) : leader;
+                layer -> layer.getLocal() ? new NodeFolders(results, checkpoints) : remote;
         create(
                 save.getFolder(),
                 partial -> {
@@ -205,6 +206,7 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints) {
                 List.of(
                         part.beside(),
                         part.note("start"),
+                        WriteProtection.note(part),
                         part.manifest(folder.getAttempt()),
                         PartFolder.ofJob(directories, folder.getJobFolder(), "views"))) {
             InputCopies.delete(rest);

@@ -3,12 +3,14 @@ package io.stoker.agent.result;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.sandbox.JobUser;
+import io.stoker.agent.trust.PeerSecret;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.FileModes;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.worker.Order;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.Exchange;
+import io.stoker.protocol.result.ResultSource;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ public record StartingWorker(
         WorkerDirectory directory,
         Optional<JobUser> user,
         NodeUploads.Source controllers,
+        PeerSecret secret,
         Runnable progress) {
 
     private static final long RETRY_MILLIS = 1_000;
@@ -31,6 +34,10 @@ public record StartingWorker(
         Frames frames = controllers.leader();
         frames.write(Frames.Type.START, Long.toString(order.jobId()), Exchange.KIND);
         return new Exchange(frames);
+    }
+
+    ResultSource remote(Exchange leader) {
+        return new RemoteFiles(leader, secret);
     }
 
     ResultRequest.Worker.Builder name() {

@@ -43,7 +43,12 @@ final class ResultSteps {
                 };
         goesOn.run();
         return new StartingWorker(
-                launch.order, launch.directory, launch.user, inputs.controllers(), goesOn);
+                launch.order,
+                launch.directory,
+                launch.user,
+                inputs.controllers(),
+                inputs.secret(),
+                goesOn);
     }
 
     private static boolean isSpare(Launch launch) {
@@ -111,7 +116,10 @@ final class ResultSteps {
             List<Path> folders = new ArrayList<>();
             for (long id : launch.job().inputs()) {
                 folders.add(
-                        inputs.find(worker(launch, inputs, name(), "the result of job " + id), id));
+                        inputs.find(
+                                worker(launch, inputs, name(), "the result of job " + id),
+                                id,
+                                () -> isMounted(launch)));
             }
             if (!folders.isEmpty()) {
                 launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
@@ -126,6 +134,13 @@ final class ResultSteps {
                     && mounts.mountable()) {
                 Files.writeString(launch.directory.path().resolve(READ_ONLY), "");
             }
+        }
+
+        /// {@return whether the folder that was found last is mounted read-only}
+        private boolean isMounted(Launch launch) {
+            return !launch.image.isEmpty()
+                    || InputCopies.usedBy(launch.directory).size() <= MAX_READ_ONLY
+                            && mounts.mountable();
         }
 
         @Override

@@ -363,7 +363,7 @@ public final class CheckpointStore {
     /// Brings a checkpoint here that another node has, or what of it is not here yet.
     ///
     /// @throws IOException also when the other node says something that is not so
-    public Kept fetch(ContentId id, CheckpointSource from) throws IOException {
+    public Kept fetch(ContentId id, ChunkSource from) throws IOException {
         Manifest manifest = Manifest.parse(id, from.manifest(id));
         requireBearable(manifest.size());
         long jobId = manifest.content().getJobId();
@@ -371,7 +371,7 @@ public final class CheckpointStore {
                 jobId, manifest::size, limitBytes -> fetchOnce(manifest, from, limitBytes));
     }
 
-    private Kept fetchOnce(Manifest manifest, CheckpointSource from, long limitBytes)
+    private Kept fetchOnce(Manifest manifest, ChunkSource from, long limitBytes)
             throws IOException {
         try (Shelves.Shelf shelf = shelves.use(manifest.content().getJobId());
                 JobChunks chunks = shelf.chunks()) {

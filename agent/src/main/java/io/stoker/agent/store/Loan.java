@@ -9,7 +9,7 @@ import java.util.List;
 
 /// A checkpoint of this node while others read it. Its packs stay open, so it can be read to its
 /// end even where it is deleted meanwhile. Safe for use by several threads.
-public final class Loan implements CheckpointSource, AutoCloseable {
+public final class Loan implements ChunkSource {
     private final JobChunks chunks;
     private final Manifest manifest;
     private final Tally tally;

@@ -18,12 +18,11 @@ final class Reception {
     private final Manifest manifest;
     private final JobChunks chunks;
     private final Lanes lanes;
-    private final CheckpointSource source;
+    private final ChunkSource source;
     private final Room room;
     private final LongAdder receivedBytes = new LongAdder();
 
-    Reception(
-            Manifest manifest, JobChunks chunks, Lanes lanes, CheckpointSource source, Room room) {
+    Reception(Manifest manifest, JobChunks chunks, Lanes lanes, ChunkSource source, Room room) {
         this.manifest = manifest;
         this.chunks = chunks;
         this.lanes = lanes;
@@ -54,8 +53,8 @@ final class Reception {
                 return;
             }
             boolean full =
-                    openBytes[0] + length > CheckpointSource.MOST_ASKED_BYTES
-                            || open.size() == CheckpointSource.MOST_ASKED;
+                    openBytes[0] + length > ChunkSource.MOST_ASKED_BYTES
+                            || open.size() == ChunkSource.MOST_ASKED;
             if (full && !open.isEmpty()) {
                 requests.add(List.copyOf(open));
                 open.clear();

@@ -80,8 +80,8 @@ class CopiesTest {
     void whatAPeerChangedIsRefused() throws IOException {
         Kept kept = save(Origin.whole(7, 1, 0, 1), "step-1", noise(MIB));
         try (Loan loan = here.lend(kept.id())) {
-            CheckpointSource liar =
-                    new CheckpointSource() {
+            ChunkSource liar =
+                    new ChunkSource() {
                         @Override
                         public byte[] manifest(ContentId checkpoint) {
                             return loan.manifest(checkpoint);

@@ -9,6 +9,7 @@ import io.stoker.protocol.files.PieceInput;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultManifest;
+import io.stoker.protocol.proto.ResultPeer;
 import io.stoker.protocol.proto.ResultPlan;
 import io.stoker.protocol.proto.ResultRequest;
 import java.io.IOException;
@@ -41,6 +42,11 @@ public record Exchange(Frames frames) implements ResultSource, AutoCloseable {
         files.forEach(file -> read.addFiles(file.toBuilder().clearHashes()));
         send(ResultRequest.newBuilder().setRead(read).build());
         return receive();
+    }
+
+    @Override
+    public ResultPeer locate(ResultFolder folder) throws IOException {
+        return ask(ResultRequest.newBuilder().setLocate(folder), ResultPeer.parser());
     }
 
     public <T> T ask(ResultRequest.Builder request, Parser<T> answer) throws IOException {
@@ -116,7 +122,7 @@ public record Exchange(Frames frames) implements ResultSource, AutoCloseable {
             throws IOException {
         while (true) {
             ResultRequest request = receive(ResultRequest.parser());
-            if (!request.hasList() && !request.hasRead()) {
+            if (!request.hasList() && !request.hasRead() && !request.hasLocate()) {
                 return request;
             }
             try {
@@ -124,6 +130,8 @@ public record Exchange(Frames frames) implements ResultSource, AutoCloseable {
                     send(
                             source.list(
                                     request.getList().getFolder(), request.getList().getListing()));
+                } else if (request.hasLocate()) {
+                    send(source.locate(request.getLocate()));
                 } else {
                     ResultRequest.Read read = request.getRead();
                     try (InputStream files = source.read(read.getFolder(), read.getFilesList())) {

@@ -3,6 +3,7 @@ package io.stoker.protocol.result;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultManifest;
+import io.stoker.protocol.proto.ResultPeer;
 import io.stoker.protocol.proto.ResultRequest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,4 +17,9 @@ public interface ResultSource {
     /// {@return these files as a [FileStream]} The caller reads it to its end, or gives up the
     /// source.
     InputStream read(ResultFolder folder, List<ResultEntry> files) throws IOException;
+
+    /// {@return the node from which a listed folder can be read directly, if there is one}
+    default ResultPeer locate(ResultFolder folder) throws IOException {
+        return ResultPeer.getDefaultInstance();
+    }
 }

@@ -12,6 +12,7 @@ import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
+import io.stoker.protocol.proto.ResultPeer;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.Exchange;
 import io.stoker.protocol.result.Manifests;
@@ -175,6 +176,27 @@ final class PartSources implements ResultSource, AutoCloseable {
         }
         ResultFolder there = ResultViews.folder(one.result(), one.part(), place);
         return place.isStore() ? store().read(there, files) : read(node(place), there, files);
+    }
+
+    @Override
+    public ResultPeer locate(ResultFolder folder) throws IOException {
+        if (versions.get(folder) instanceof ResultSource version) {
+            return version.locate(folder);
+        }
+        if (workers.containsKey(folder) || !(chosen.get(key(folder)) instanceof Place place)) {
+            return ResultPeer.getDefaultInstance();
+        }
+        Known one = find(folder);
+        return peer(place, ResultViews.folder(one.result(), one.part(), place));
+    }
+
+    ResultPeer peer(Place place, ResultFolder there) throws ResultException {
+        return place.isStore()
+                ? ResultPeer.getDefaultInstance()
+                : ResultPeer.newBuilder()
+                        .setEndpoint(controller.views().copies().endpoint(node(place)))
+                        .setFolder(there)
+                        .build();
     }
 
     /// The tunnel serves another request only if this answer was read to its end.

@@ -6,6 +6,7 @@ import io.stoker.model.command.ResultCommand;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.result.InputResults;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.NamedInputs;
@@ -150,10 +151,20 @@ public final class ResultRelay {
                 }
             }
             for (Part part : one.run().readable(results::isUp)) {
-                plan.addLayers(layer(one.result(), part, asker, sources).setPrefix(one.prefix()));
+                plan.addLayers(
+                        layer(one.result(), part, asker, sources)
+                                .setPrefix(one.prefix())
+                                .setEnded(hasEnded(one, part)));
             }
         }
         return plan.build();
+    }
+
+    /// Below the level, a job that runs again writes into the same folder.
+    private boolean hasEnded(InputResults.Source source, Part part) {
+        return controller.views().has(ClusterFeature.SEALED_RESULTS)
+                && source.run().outcome() != RunResult.Outcome.OPEN
+                && !results.isInUse(source.result().jobId(), part);
     }
 
     private VersionCopies copiesOf(Asker asker, String key, PartSources sources)

@@ -4,6 +4,7 @@ import io.stoker.model.edge.BulkInputStream;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultManifest;
+import io.stoker.protocol.proto.ResultPeer;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.ResultSource;
 import java.io.IOException;
@@ -32,6 +33,11 @@ final class TransferTurns {
             public ResultManifest list(ResultFolder folder, ResultRequest.Listing listing)
                     throws IOException {
                 return source.list(folder, listing);
+            }
+
+            @Override
+            public ResultPeer locate(ResultFolder folder) throws IOException {
+                return source.locate(folder);
             }
 
             @Override

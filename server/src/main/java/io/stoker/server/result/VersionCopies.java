@@ -10,6 +10,7 @@ import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
+import io.stoker.protocol.proto.ResultPeer;
 import io.stoker.protocol.proto.ResultPlan;
 import io.stoker.protocol.proto.ResultRequest;
 import io.stoker.protocol.result.Manifests;
@@ -126,6 +127,13 @@ final class VersionCopies implements ResultSource {
         return place.isStore()
                 ? sources.store().read(folder, files)
                 : sources.read(place.nodeId(), folder, files);
+    }
+
+    @Override
+    public ResultPeer locate(ResultFolder asked) throws IOException {
+        return chosen.isEmpty()
+                ? ResultPeer.getDefaultInstance()
+                : sources.peer(chosen.get(), folder);
     }
 
     /// Has a node make the first copy.

@@ -95,6 +95,11 @@ public final class CheckpointCopies {
         byJob.computeIfAbsent(copy.checkpoint().getJobId(), _ -> new ArrayList<>()).add(copy);
     }
 
+    /// {@return where other nodes read from a node; empty until it has said so}
+    public synchronized String endpoint(int nodeId) {
+        return shelves.get(nodeId) instanceof Shelf shelf ? shelf.endpoint() : "";
+    }
+
     /// A node is gone, and what it keeps cannot be read now.
     public synchronized void remove(int nodeId) {
         endedByNode.remove(nodeId);

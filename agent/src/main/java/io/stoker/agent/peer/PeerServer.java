@@ -1,4 +1,4 @@
-package io.stoker.agent.checkpoints;
+package io.stoker.agent.peer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -6,9 +6,8 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.stoker.agent.store.CheckpointSource;
 import io.stoker.agent.store.CheckpointStore;
-import io.stoker.agent.store.Loan;
+import io.stoker.agent.store.ChunkSource;
 import io.stoker.agent.store.MissingChunkException;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
@@ -16,6 +15,7 @@ import io.stoker.protocol.proto.CheckpointPeersGrpc;
 import io.stoker.protocol.proto.ManifestBytes;
 import io.stoker.protocol.proto.ReadChunksRequest;
 import io.stoker.protocol.proto.ReadManifestRequest;
+import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.StoredChunks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,14 +24,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands this node's checkpoints to other nodes of the cluster, and takes nothing from them.
-final class PeerServer implements AutoCloseable {
+/// Hands this node's checkpoints and results to other nodes of the cluster, and takes nothing from
+/// them.
+public final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
     /// A request names chunks; nobody needs to send more.
@@ -41,31 +43,45 @@ final class PeerServer implements AutoCloseable {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final CheckpointStore store;
+    private final Results results;
     private final Server server;
     private final String host;
     private final Consumer<ContentId> incomplete;
-    private final Map<ContentId, Lent> lent = new HashMap<>();
+    private final Map<Key, Lent> lent = new HashMap<>();
+
+    /// Opens a sealed result, without blocking.
+    public interface Results {
+        ChunkSource lend(ResultFolder folder);
+    }
+
+    /// @param result empty for a checkpoint
+    private record Key(ContentId id, Optional<ResultFolder> result) {}
 
     /// A checkpoint that stays open between requests, because finding its chunks takes a while.
     private static final class Lent {
-        private final Loan loan;
+        private final ChunkSource loan;
         private int readers;
         private long idleSince;
 
-        Lent(Loan loan) {
+        Lent(ChunkSource loan) {
             this.loan = loan;
         }
     }
 
     private interface Reading<T> {
-        T read(Loan loan) throws IOException;
+        T read(ChunkSource loan, ContentId id) throws IOException;
     }
 
     private PeerServer(
-            CheckpointStore store, String host, PeerSecret secret, Consumer<ContentId> incomplete)
+            CheckpointStore store,
+            Results results,
+            String host,
+            PeerSecret secret,
+            Consumer<ContentId> incomplete)
             throws IOException {
         this.incomplete = incomplete;
         this.store = store;
+        this.results = results;
         this.host = host;
         this.server =
                 secret.guard(NettyServerBuilder.forAddress(new InetSocketAddress(host, 0)))
@@ -81,19 +97,23 @@ final class PeerServer implements AutoCloseable {
     ///
     /// @param host the address on which this node is reached, and the only one listened on
     /// @param incomplete hears of checkpoints of which something could not be read; from any thread
-    static PeerServer start(
-            CheckpointStore store, String host, PeerSecret secret, Consumer<ContentId> incomplete)
+    public static PeerServer start(
+            CheckpointStore store,
+            Results results,
+            String host,
+            PeerSecret secret,
+            Consumer<ContentId> incomplete)
             throws IOException {
-        return new PeerServer(store, host, secret, incomplete);
+        return new PeerServer(store, results, host, secret, incomplete);
     }
 
     /// {@return where others reach it, host:port}
-    String endpoint() {
+    public String endpoint() {
         return host + ":" + server.getPort();
     }
 
     /// Closes what nobody has read for a while.
-    void closeIdle() {
+    public void closeIdle() {
         List<Lent> idle = new ArrayList<>();
         long now = System.nanoTime();
         synchronized (lent) {
@@ -114,17 +134,25 @@ final class PeerServer implements AutoCloseable {
         }
     }
 
-    private <T> T read(ByteString checkpoint, Reading<T> reading) throws IOException {
+    private <T> T read(ByteString checkpoint, Optional<ResultFolder> result, Reading<T> reading)
+            throws IOException {
         ContentId id = id(checkpoint);
+        var key = new Key(id, result);
         Lent one;
         synchronized (lent) {
-            Lent open = lent.get(id);
-            one = open == null ? new Lent(store.lend(id)) : open;
-            lent.put(id, one);
+            Lent open = lent.get(key);
+            one =
+                    open != null
+                            ? open
+                            : new Lent(
+                                    result.isPresent()
+                                            ? results.lend(result.get())
+                                            : store.lend(id));
+            lent.put(key, one);
             one.readers++;
         }
         try {
-            return reading.read(one.loan);
+            return reading.read(one.loan, id);
         } catch (MissingChunkException missing) {
             incomplete.accept(id);
             throw missing;
@@ -152,7 +180,10 @@ final class PeerServer implements AutoCloseable {
                     answer,
                     () -> {
                         byte[] bytes =
-                                read(request.getCheckpoint(), loan -> loan.manifest(loan.id()));
+                                read(
+                                        request.getCheckpoint(),
+                                        Optional.empty(),
+                                        ChunkSource::manifest);
                         return ManifestBytes.newBuilder()
                                 .setManifest(UnsafeByteOperations.unsafeWrap(bytes))
                                 .build();
@@ -167,11 +198,15 @@ final class PeerServer implements AutoCloseable {
                         ByteBuffer names = request.getChunks().asReadOnlyByteBuffer();
                         List<ContentId> ids = new ArrayList<>();
                         while (names.remaining() >= ContentId.BYTES
-                                && ids.size() <= CheckpointSource.MOST_ASKED) {
+                                && ids.size() <= ChunkSource.MOST_ASKED) {
                             ids.add(ContentId.read(names));
                         }
                         StoredChunks.Builder chunks = StoredChunks.newBuilder();
-                        read(request.getCheckpoint(), loan -> loan.chunks(loan.id(), ids))
+                        read(
+                                        request.getCheckpoint(),
+                                        Optional.of(request.getResult())
+                                                .filter(_ -> request.hasResult()),
+                                        (loan, id) -> loan.chunks(id, ids))
                                 .forEach(one ->
                                         chunks.addStored(UnsafeByteOperations.unsafeWrap(one)));
                         return chunks.build();

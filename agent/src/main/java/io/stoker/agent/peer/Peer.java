@@ -1,37 +1,57 @@
-package io.stoker.agent.checkpoints;
+package io.stoker.agent.peer;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.stoker.agent.store.CheckpointSource;
+import io.netty.channel.ChannelOption;
+import io.stoker.agent.store.ChunkSource;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.CheckpointPeersGrpc;
 import io.stoker.protocol.proto.ReadChunksRequest;
 import io.stoker.protocol.proto.ReadManifestRequest;
+import io.stoker.protocol.proto.ResultPeer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Another node, as a place to read checkpoints from.
-final class Peer implements CheckpointSource, AutoCloseable {
+/// Another node, as a place to read checkpoints and results from.
+public final class Peer implements ChunkSource {
 
     /// A manifest of half a million chunks has about 18 MiB, and no chunk has more than 16.
     private static final int MOST_ANSWER_BYTES = 64 << 20;
 
     private static final long ANSWER_SECONDS = 30;
 
+    /// A firewall may drop the packets.
+    private static final int CONNECT_MILLIS = 5_000;
+
     private final String endpoint;
+    private final ReadChunksRequest template;
     private final ManagedChannel channel;
     private final CheckpointPeersGrpc.CheckpointPeersBlockingStub stub;
 
     /// @param endpoint host:port
-    Peer(String endpoint, PeerSecret secret) {
+    public Peer(String endpoint, PeerSecret secret) {
+        this(endpoint, secret, ReadChunksRequest.getDefaultInstance());
+    }
+
+    /// For the chunks of one result.
+    public Peer(ResultPeer place, PeerSecret secret) {
+        this(
+                place.getEndpoint(),
+                secret,
+                ReadChunksRequest.newBuilder().setResult(place.getFolder()).build());
+    }
+
+    private Peer(String endpoint, PeerSecret secret, ReadChunksRequest template) {
+        this.template = template;
         this.endpoint = endpoint;
         this.channel =
                 secret.open(NettyChannelBuilder.forTarget("dns:///" + endpoint))
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                         .maxInboundMessageSize(MOST_ANSWER_BYTES)
                         .build();
         this.stub =
@@ -59,7 +79,7 @@ final class Peer implements CheckpointSource, AutoCloseable {
         return ask(peer ->
                 peer
                         .readChunks(
-                                ReadChunksRequest.newBuilder()
+                                template.toBuilder()
                                         .setCheckpoint(bytes(List.of(checkpoint)))
                                         .setChunks(bytes(chunks))
                                         .build())

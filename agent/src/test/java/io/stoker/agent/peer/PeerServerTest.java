@@ -1,4 +1,4 @@
-package io.stoker.agent.checkpoints;
+package io.stoker.agent.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,7 +35,15 @@ class PeerServerTest {
     void start() throws IOException {
         secret.set("of this cluster");
         store = open("here");
-        server = PeerServer.start(store, "127.0.0.1", secret, _ -> {});
+        server =
+                PeerServer.start(
+                        store,
+                        folder -> {
+                            throw new AssertionError(folder);
+                        },
+                        "127.0.0.1",
+                        secret,
+                        _ -> {});
     }
 
     @AfterEach

@@ -4,9 +4,10 @@ import io.stoker.agent.store.chunk.ContentId;
 import java.io.IOException;
 import java.util.List;
 
-/// A place that has a checkpoint and hands it out. Whoever reads from it trusts nothing that it
-/// says: names tell whether bytes are the right ones. Safe for use by several threads.
-public interface CheckpointSource {
+/// A place that has a checkpoint or a sealed result and hands it out. Whoever reads from it trusts
+/// nothing that it says: names tell whether bytes are the right ones. Safe for use by several
+/// threads.
+public interface ChunkSource extends AutoCloseable {
 
     /// Bytes of chunks that may be asked for at once.
     int MOST_ASKED_BYTES = 1 << 20;
@@ -21,4 +22,7 @@ public interface CheckpointSource {
     ///
     /// @param chunks at least one; together no longer than [#MOST_ASKED_BYTES], unless it is one
     List<byte[]> chunks(ContentId checkpoint, List<ContentId> chunks) throws IOException;
+
+    @Override
+    default void close() throws IOException {}
 }
