@@ -13,6 +13,7 @@ import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the lines of one attempt page by page, and prints them. Lines of several ranks carry their
@@ -155,10 +155,13 @@ public final class LinePages {
     }
 
     private List<LinePages> groups() {
-        return Stream.iterate(Optional.of(this), Optional::isPresent, one -> one.orElseThrow().rest)
-                .map(Optional::orElseThrow)
-                .filter(one -> !one.absent)
-                .toList();
+        var present = new ArrayList<LinePages>();
+        for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
+            if (!group.absent) {
+                present.add(group);
+            }
+        }
+        return present;
     }
 
     /// {@return whether all is printed, and the controller will tell when there is more}
