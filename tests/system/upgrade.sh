@@ -82,6 +82,17 @@ YAML
   await "both workers" awk 'END { exit NR != 2 }' "$cluster/job/starts"
 }
 
+# Runs a job that writes an output on n1, and prepares a reader for each node.
+leave_outputs() {
+  local writer node
+  printf '%s\n' 'nodeSelector: {hostname: n1}' "run: echo kept on n1 >\$STOKER_OUTPUT_DIR/word" >"$cluster/writer.yaml"
+  writer=$(cli submit --parsable --wait "$cluster/writer.yaml")
+  for node in n1 n2; do
+    printf '%s\n' "nodeSelector: {hostname: $node}" "dependencies: afterok:$writer" "run: cat \$STOKER_INPUT_DIR/word" \
+      >"$cluster/reader-$node.yaml"
+  done
+}
+
 # The nodes take new work beside the gang, whose workers keep their processes.
 cluster_works() {
   local pid
@@ -148,6 +159,7 @@ upgrade_from() {
   completed=$(cli submit --parsable --wait --gpus 1 -- echo from before the upgrade)
   printf '%s\n' 'held: true' 'gpus: 1' 'run: "true"' >"$cluster/held.yaml"
   held=$(cli submit --parsable "$cluster/held.yaml")
+  [[ $1 != "$newest_release" ]] || leave_outputs
   start_gang
 
   if [[ $1 = "$newest_release" ]]; then one_at_a_time; else all_together; fi
@@ -161,6 +173,11 @@ upgrade_from() {
   await "the held job to complete" job_is "$held" "COMPLETED 1"
 
   if [[ $1 = "$newest_release" ]]; then
+    section "the previous release's outputs as an input, in place and as a copy"
+    for name in n1 n2; do
+      expect "kept on n1" cli submit --follow "$cluster/reader-$name.yaml"
+    done
+
     section "the previous command line against the new controller"
     stoker=$previous
     expect 42 cli run --gpus 1 -- expr 40 + 2

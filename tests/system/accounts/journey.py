@@ -104,6 +104,7 @@ jobs:
     node, answer, copy = run(f"stoker logs {newest_job()}").split()[-3:]
     assert (node, answer) == ("n1", "42")
     assert "denied" in as_root("n1", f"sudo -u nobody cat {copy}/answer 2>&1 || true")
+    assert "through the leader" not in (TOP / "n1.out").read_text()
 
 
 def notebook() -> None:
@@ -136,11 +137,32 @@ def model() -> None:
     run("stoker service delete chat")
 
 
+def named_model() -> None:
+    """Ada trains on a node that then leaves, and Bob serves her model."""
+    write("train.yaml", 'nodeSelector: {hostname: n1}\ngpus: 1\nrun: echo good > "$STOKER_OUTPUT_DIR/weights"\n')
+    run("stoker submit train.yaml --wait")
+    job = newest_job()
+    run(f"stoker result save {job} model")
+    as_root("head", "sudo -u stoker stoker decommission n1")
+    machines.stop("n1")
+    assert run(f"stoker cp {job}:weights . 2>/dev/null; cat weights") == "good\n"
+
+    write("bob.token", as_root("head", "sudo -u stoker stoker token create bob 2>/dev/null"))
+    program = 'python3 -m http.server --directory "$STOKER_INPUT_MODEL" --bind "$STOKER_HOST" "$PORT"'
+    write("serve.yaml", f"kind: Service\nname: served\ninputs: {{model: ada/model}}\nrun: {program}\n")
+    as_bob = "export STOKER_TOKEN=$(cat bob.token);"
+    assert "that bob may read" in run(f"{as_bob} stoker submit serve.yaml", fails=True)
+    run("stoker result share model --with bob")
+    run(f"{as_bob} stoker submit serve.yaml --wait")
+    call = 'curl -fsS --cacert ca.pem -H "Authorization: Bearer $STOKER_TOKEN" https://10.0.0.1:8003/s/served/weights'
+    assert run(f"{as_bob} {call}") == "good\n"
+
+
 def main() -> None:
     laptop.start_lab(Path(sys.argv[1]), sys.argv[2])
     sign_in()
     failed = []
-    for step in (first_commands, *site_nodes.STEPS, uv, venv, conda, handover, notebook, model):
+    for step in (first_commands, *site_nodes.STEPS, uv, venv, conda, handover, notebook, model, named_model):
         try:
             if step.__name__ in sys.argv[3:] or not sys.argv[3:]:
                 step()
