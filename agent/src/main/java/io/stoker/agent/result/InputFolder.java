@@ -255,6 +255,7 @@ record InputFolder(
                     copy.note("notes"),
                     merged.notes().stream().map(note -> "input: " + note).toList());
             Files.write(copy.manifest(0), written.build().toByteArray());
+            NodeResults.noteChecked(copy.manifest(0));
             FileModes.set(copy.manifest(0), 0600);
             FileModes.set(copy.note("notes"), 0600);
             publish(partial, place);

@@ -29,6 +29,9 @@ import java.util.Optional;
 /// Lists, seals, checks and reads the results on this node. Blocks; safe for any thread.
 public final class NodeResults implements ResultSource {
 
+    /// File times advance with the kernel's tick, which is at most this long.
+    private static final long TICK_MILLIS = 10;
+
     private final Directories directories;
     private final PathLocks locks = new PathLocks();
 
@@ -235,10 +238,15 @@ public final class NodeResults implements ResultSource {
         return found.isEmpty();
     }
 
-    /// File times advance with the kernel's tick, which is at most 10 ms.
+    /// Spares the next check the files that were written, and checked, until just now.
+    static void noteChecked(Path manifest) throws IOException {
+        Files.setLastModifiedTime(
+                manifest, FileTime.from(Instant.now().plusMillis(TICK_MILLIS + 1)));
+    }
+
     private static boolean changedSince(PartFolder part, ResultEntry entry, long at) {
         return Inode.of(part.root(entry).resolve(ResultPaths.toPath(entry.getPath())))
-                .filter(inode -> inode.changedAt() < at - 10)
+                .filter(inode -> inode.changedAt() < at - TICK_MILLIS)
                 .isEmpty();
     }
 }

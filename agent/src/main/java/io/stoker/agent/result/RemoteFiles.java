@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
 final class RemoteFiles implements ResultSource {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteFiles.class);
 
-    /// Requests of 1 MiB that are under way at once.
-    private static final int WINDOW = 8;
+    /// Requests of 1 MiB that are under way at once. With more, their answers would outlive the
+    /// young generation, and the agent's heap would grow with the copy.
+    private static final int WINDOW = 3;
 
     private final ResultSource leader;
     private final PeerSecret secret;
