@@ -15,7 +15,7 @@ from fixture import Daemons, until
 
 HOST = Path(os.environ["TEST_HOST"])
 IMAGE = HOST / "images/small"
-SEND = "while :; do busybox nc 10.9.0.2 {} </dev/zero; sleep 0.1; done"
+SEND = "while :; do busybox nc 10.9.0.2 {} </dev/zero || true; sleep 0.1; done"
 # Prints the Mbit/s of the second of two periods.
 RECEIVE = """
 import socket, sys, time
