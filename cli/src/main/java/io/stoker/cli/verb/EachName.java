@@ -29,7 +29,10 @@ public final class EachName {
                 throw failure;
             }
             String subject = kind + " " + name;
-            String prefix = failure.words().startsWith(subject + " ") ? "" : subject + ": ";
+            boolean named =
+                    failure.words().startsWith(subject + " ")
+                            || failure.words().startsWith(subject + ": ");
+            String prefix = named ? "" : subject + ": ";
             session.say(session.errInk().red("error: ") + prefix + failure.words());
             exitCode = failure.exitCode();
         }
