@@ -10,6 +10,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
+import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.text.Plural;
@@ -94,7 +95,7 @@ public record NodeAction(boolean draining) implements Verb {
 
     /// Ends one drain. That of `--at` comes last, because it may be for other work.
     private static String undrain(StokerClient client, String node) {
-        Node found = client.nodes().get(node).value();
+        Node found = find(client, node);
         String name = found.metadata().name();
         boolean scheduled = hasScheduledDrain(client, name);
         if (scheduled && !found.status().drained()) {
@@ -108,6 +109,27 @@ public record NodeAction(boolean draining) implements Verb {
                     .formatted(name);
         }
         return "node %s accepts jobs again".formatted(name);
+    }
+
+    /// A suspended node can be drained too, but only a list shows it.
+    private static Node find(StokerClient client, String node) {
+        try {
+            return client.nodes().get(node).value();
+        } catch (ClientException failure) {
+            if (failure.kind() != ClientException.Kind.NOT_FOUND) {
+                throw failure;
+            }
+            return client
+                    .nodes()
+                    .list(Query.NONE.with("state", "suspended"), Integer.MAX_VALUE)
+                    .values()
+                    .stream()
+                    .filter(one ->
+                            node.equals(one.metadata().name())
+                                    || node.equals(Integer.toString(one.metadata().id())))
+                    .findAny()
+                    .orElseThrow(() -> failure);
+        }
     }
 
     private static boolean hasScheduledDrain(StokerClient client, String name) {
