@@ -15,6 +15,7 @@ import io.stoker.model.command.ResultCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.NamedResultChanged;
+import io.stoker.model.event.PoolEvent;
 import io.stoker.model.event.ResultChanged;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.reason.CancelSource;
@@ -31,6 +32,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -156,11 +158,13 @@ final class ResultDecisions {
     }
 
     private static JobResult accepted(ClusterState state, JobResult result) {
+        IntPredicate kept =
+                id -> ResultEvolver.isUp(state, id) || state.pools().isResumable(state, id);
         JobResult next = result;
         for (boolean required : List.of(true, false)) {
             Optional<RunResult> run = next.runFor(required);
             if (run.isPresent()) {
-                next = next.withRun(run.get().withoutMissing(id -> ResultEvolver.isUp(state, id)));
+                next = next.withRun(run.get().withoutMissing(kept));
             }
         }
         return next;
@@ -191,6 +195,13 @@ final class ResultDecisions {
                         affected.add(((Event.JobEvent) event).jobId());
                 case Event.DependenciesChanged e -> affected.addAll(withTasks(state, e.jobId()));
                 case Event.NodeEvent e when changesDisks(state, e) -> affected.addAll(readers);
+                case PoolEvent.PoolChanged e when e.by().isEmpty() ->
+                        affected.addAll(state.results().awaiting());
+                case PoolEvent _, Event.ReservationEvent _ ->
+                        affected.addAll(
+                                state.pools().anyKeepsDisks()
+                                        ? readers
+                                        : state.results().awaiting());
                 case NamedResultChanged _ -> affected.addAll(readers);
                 case ResultChanged e when mayChangeWait(state, e.result()) ->
                         affected.addAll(state.results().readersOf(state, e.result()));
@@ -230,6 +241,9 @@ final class ResultDecisions {
                                     .versions()
                                     .anyMatch(one ->
                                             one.places().contains(new Place(event.nodeId(), "")));
+            case Event.NodeDrained _, Event.NodeUndrained _ ->
+                    !ResultEvolver.isUp(state, event.nodeId())
+                            && state.results().on(event.nodeId()).findAny().isPresent();
             default -> false;
         };
     }
@@ -260,7 +274,14 @@ final class ResultDecisions {
                 return fail(state, job, deletion.get());
             }
             if (awaited == 0) {
-                awaited = input.awaited(node -> ResultEvolver.isUp(state, node)).orElse(0L);
+                IntPredicate isUp = node -> ResultEvolver.isUp(state, node);
+                awaited =
+                        input.awaited(isUp)
+                                .or(() ->
+                                        input.suspended(
+                                                isUp,
+                                                node -> state.pools().isResumable(state, node)))
+                                .orElse(0L);
             }
         }
         return awaited == InputRules.of(spec).awaited()

@@ -90,11 +90,9 @@ final class InputHolders {
             InputResults input = state.results().input(state, reader, id);
             for (Part part : input.sources().stream().flatMap(one -> one.run().needed()).toList()) {
                 boolean missing = !part.isReadable(node -> ResultEvolver.isUp(state, node));
-                if (missing && !input.required()) {
-                    continue;
-                }
-                Optional<String> holder = holder(part.places(), missing);
-                if (missing && holder.isEmpty()) {
+                List<Place> places = missing && !input.required() ? resumable(part) : part.places();
+                Optional<String> holder = holder(places, missing);
+                if (missing && input.required() && holder.isEmpty()) {
                     return List.of();
                 }
                 holder.ifPresent(nodes::add);
@@ -109,6 +107,12 @@ final class InputHolders {
                     .ifPresent(nodes::add);
         }
         return List.copyOf(nodes);
+    }
+
+    private List<Place> resumable(Part part) {
+        return part.places().stream()
+                .filter(place -> state.pools().isResumable(state, place.nodeId()))
+                .toList();
     }
 
     private Optional<String> holder(List<Place> places, boolean missing) {

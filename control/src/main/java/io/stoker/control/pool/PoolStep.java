@@ -98,6 +98,7 @@ final class PoolStep {
             case UP, DRAINING -> {
                 if (node == null || node.state() == NodeState.LOST && !keptByOperator(node)) {
                     startSuspend(member.node(), 0, "suspends the lost or removed");
+                    markFailed(member.node(), node != null);
                 } else if (!allows(member.node()) && member.phase() == Phase.UP) {
                     move(member.node(), Phase.DRAINING, "drains the surplus");
                 }
@@ -123,6 +124,19 @@ final class PoolStep {
     private void joined(Node node) {
         learned = Optional.of(HardwareIndex.whenReady(node.spec()));
         move(node.spec().name(), Phase.UP, "joined");
+        markFailed(node.spec().name(), false);
+    }
+
+    /// Once it is suspended, only this tells a lost node from one that a job may wait for.
+    private void markFailed(String name, boolean failed) {
+        if (pool.spec().disksSurvive()) {
+            var names = new ArrayList<>(resume.nodes());
+            names.remove(name);
+            if (failed) {
+                names.add(name);
+            }
+            resume = resume.withNodes(names);
+        }
     }
 
     private void suspending(Member member, @Nullable Node node) {
@@ -162,7 +176,8 @@ final class PoolStep {
         } else if (changes.containsKey("joined")
                 && now >= resume.retryAt()
                 && status().nodes(Phase.RESUMING).isEmpty()) {
-            resume = Backoff.NONE;
+            resume =
+                    Backoff.NONE.withNodes(pool.spec().disksSurvive() ? resume.nodes() : List.of());
         }
         if (changes.remove(NOT_STOPPED) instanceof List<String> nodes) {
             suspend =

@@ -3,6 +3,8 @@ package io.stoker.control.state;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.event.DecommissionEvent;
 import io.stoker.model.event.PoolEvent;
+import io.stoker.model.image.SurvivingDisks;
+import io.stoker.model.image.SuspendedNode;
 import io.stoker.model.node.Decommission;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.pool.Pool;
@@ -44,6 +46,22 @@ public final class PoolTable extends ResourceTable<String, Pool> {
     public boolean suspends(String node) {
         return values().stream()
                 .anyMatch(pool -> pool.status().nodes(PoolStatus.Phase.SUSPENDING).contains(node));
+    }
+
+    public boolean anyKeepsDisks() {
+        return values().stream().anyMatch(pool -> pool.spec().disksSurvive());
+    }
+
+    /// {@return whether a pool has suspended this node, and resumes it for its files}
+    public boolean isResumable(ClusterState state, int nodeId) {
+        if (!anyKeepsDisks()) {
+            return false;
+        }
+        var disks = new SurvivingDisks(values(), state.reservations().values());
+        return state.suspended.get(nodeId) instanceof SuspendedNode one
+                ? disks.isResumable(one.node())
+                : state.node(nodeId) instanceof Node node
+                        && disks.isResumable(node.image(state.free));
     }
 
     /// {@return whether a pool of this realm has nodes that are not up}

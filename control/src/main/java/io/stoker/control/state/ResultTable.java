@@ -127,6 +127,11 @@ public final class ResultTable extends ResourceTable<Long, JobResult> {
                 .toList();
     }
 
+    /// {@return the readers that wait for an input}
+    public SortedSet<Long> awaiting() {
+        return Collections.unmodifiableSortedSet(awaiting);
+    }
+
     public boolean isAnyAwaited() {
         return !awaiting.isEmpty();
     }

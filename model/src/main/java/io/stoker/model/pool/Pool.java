@@ -82,6 +82,12 @@ public record Pool(PoolSpec spec, long version, PoolStatus status) implements Re
                         .formatted(name(), Math.min(spec.max(), place + later));
     }
 
+    /// {@return whether a node is within its maximum}
+    public boolean allows(String node) {
+        int place = placeOf(node);
+        return place > 0 && place <= spec.max();
+    }
+
     /// {@return the smallest maximum that allows a node; 0 if none does}
     private int placeOf(String node) {
         if (!spec.names().isEmpty()) {

@@ -58,7 +58,8 @@ public record PoolStatus(
 
     /// Failures in a row of resuming or of suspending.
     ///
-    /// @param nodes those that failed; they are tried last
+    /// @param nodes those that failed; they are tried last. If the pool's disks survive, a node
+    ///   that was lost is among them too, and each stays until it joins.
     /// @param output the end of the command's output, for administrators only
     public record Backoff(
             int failures, long retryAt, List<String> nodes, String error, String output) {
@@ -77,6 +78,10 @@ public record PoolStatus(
             all.removeAll(failedNodes);
             all.addAll(failedNodes);
             return new Backoff(failures + 1, at + delay, all, why, printed);
+        }
+
+        public Backoff withNodes(List<String> value) {
+            return new Backoff(failures, retryAt, value, error, output);
         }
     }
 

@@ -74,4 +74,17 @@ public record InputResults(List<Source> sources, boolean required) {
                 .map(one -> one.result().jobId())
                 .findFirst();
     }
+
+    /// {@return the job or task with a part that a pool has to bring back first} A reader waits for
+    /// that even if it takes what exists.
+    ///
+    /// @param isResumable tests a node, which may still be up while it stops
+    public Optional<Long> suspended(IntPredicate isUp, IntPredicate isResumable) {
+        return sources.stream()
+                .filter(one ->
+                        one.run().missing(isUp.and(isResumable.negate())).stream()
+                                .anyMatch(part -> part.isReadable(isResumable)))
+                .map(one -> one.result().jobId())
+                .findFirst();
+    }
 }

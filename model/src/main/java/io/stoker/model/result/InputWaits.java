@@ -18,7 +18,7 @@ public final class InputWaits {
 
         @Override
         public String message() {
-            return "waits for a node that has a part of job %1$d's result; `stoker job %1$d` names it, and `stoker accept-partial %1$d` goes on without it"
+            return "waits for a node that has a part of job %1$d's result; `stoker job %1$d` names it, and `stoker accept-partial %1$d` goes on without it, unless a pool resumes it"
                     .formatted(input);
         }
     }
