@@ -89,6 +89,23 @@ class NamedResultsIT {
     }
 
     @Test
+    void copyingAVersionResumesItsSuspendedNode() {
+        try (var cluster = new SeparateNodes(folder, settings -> settings, "n1")) {
+            cluster.end(cluster.submit("result: model", "echo good > $STOKER_OUTPUT_DIR/weights"));
+            awaitCopies(cluster, "model", "n1");
+            cluster.pool("n1", true);
+            cluster.suspend("n1");
+
+            assertThat(cluster.shell().run("cp", "result:model", "got").err())
+                    .contains("node n1 is suspended with a copy of it; pool n1 is resuming it");
+            cluster.resume("n1");
+            cluster.run("cp", "result:model", "got");
+
+            assertThat(folder.resolve("got/weights")).hasContent("good");
+        }
+    }
+
+    @Test
     void aDamagedCopyIsReplacedAndADeletedVersionLeavesNoFile() throws IOException {
         try (var cluster = new SeparateNodes(folder, settings -> settings, "n1", "n2")) {
             cluster.end(

@@ -132,6 +132,32 @@ class ResultsIT {
     }
 
     @Test
+    void aResultOnASuspendedNodeIsWholeAndEvenAnOptionalReaderGetsIt() {
+        try (SeparateNodes cluster = cluster("n1")) {
+            String job = cluster.submit("retries: 0", "echo 1 > $STOKER_OUTPUT_DIR/a; exit 1");
+            cluster.awaitText("sealed", "job", job);
+            cluster.pool("n1", true);
+            cluster.start("n2");
+            cluster.suspend("n1");
+
+            assertThat(cluster.run("job", job)).contains("sealed: 1 file (2 B) on n1");
+            assertThat(cluster.shell().run("decommission", "n1").err())
+                    .startsWith("error: node n1: it is suspended with the only copy");
+            cluster.run("drain", "n1");
+            assertThat(cluster.run("job", job))
+                    .contains("sealed: the files of attempt 1 on node n1 cannot be read");
+            cluster.run("undrain", "n1");
+
+            String reader = cluster.submit("dependencies: afternotok:" + job, LIST);
+            assertThat(cluster.run("why", reader)).contains("waits for a node that has a part");
+            cluster.resume("n1");
+
+            assertThat(cluster.end(reader)).isEqualTo("COMPLETED");
+            assertThat(cluster.run("logs", reader)).isEqualTo("./a:1\n");
+        }
+    }
+
+    @Test
     void theStoreKeepsAResultWithoutAnyNode() throws IOException {
         Path store = folder.resolve("store");
         try (var cluster =

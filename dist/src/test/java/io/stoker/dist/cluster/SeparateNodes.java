@@ -72,6 +72,53 @@ final class SeparateNodes implements AutoCloseable {
         TestWaits.await().until(() -> shell().run("mark-lost", node).code() == 0);
     }
 
+    /// Makes a node the only one of a pool that suspends it as soon as it may. The pool's commands
+    /// only note what it wants, which [#suspend] and [#resume] carry out.
+    void pool(String node, boolean disksSurvive) {
+        run(
+                "pool",
+                "create",
+                node,
+                "--nodes",
+                node,
+                "--min",
+                "0",
+                "--max",
+                "1",
+                "--gpus",
+                "2",
+                "--idle",
+                "1s",
+                "--cooldown",
+                "0s",
+                "--disks-survive",
+                Boolean.toString(disksSurvive),
+                "--suspend",
+                "touch '%s';".formatted(switchedOff(node)),
+                "--resume",
+                "rm -f '%s';".formatted(switchedOff(node)));
+    }
+
+    /// Ends a node's agent once its pool has ordered that. The pool suspends it only this once.
+    void suspend(String node) {
+        TestWaits.await().until(() -> Files.exists(switchedOff(node)));
+        agents.remove(node).close();
+        TestWaits.await()
+                .untilAsserted(
+                        () -> assertThat(run("pool", "show", node)).doesNotContain(" since "));
+        run("pool", "update", node, "--idle", "1h");
+    }
+
+    /// Starts a node's agent once its pool has ordered that.
+    void resume(String node) {
+        TestWaits.await().until(() -> !Files.exists(switchedOff(node)));
+        start(node);
+    }
+
+    private Path switchedOff(String node) {
+        return folder.resolve(node + ".off");
+    }
+
     Path outputs(String node) {
         return folder.resolve(node).resolve("agent/outputs");
     }

@@ -19,6 +19,7 @@ import io.stoker.server.port.Controller;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 
 /// Sends a user files that are whole or not there, a checkpoint or a named result: an archive as
 /// `DATA`, and then `EXIT` with notes.
@@ -50,9 +51,13 @@ public record FolderReading(Controller controller, String path, boolean exact) {
 
     /// @param name with its owner
     public void sendVersion(VersionName name, Version version, Frames frames) throws IOException {
+        var results = new ResultViews(controller.views());
+        Optional<String> resuming = new SuspendedParts(results, controller).resume(version);
+        if (resuming.isPresent()) {
+            throw new IOException(resuming.get());
+        }
         try (var sources = new PartSources(controller)) {
-            var copies =
-                    new VersionCopies(sources, new ResultViews(controller.views()), name, version);
+            var copies = new VersionCopies(sources, results, name, version);
             try {
                 send(copies.merged(), copies, frames);
             } catch (ResultException failed) {

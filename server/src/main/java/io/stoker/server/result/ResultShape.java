@@ -29,13 +29,15 @@ public final class ResultShape {
     }
 
     private static ResultStatus of(RunResult run, ResultViews results) {
-        List<String> missing = results.missing(run);
+        List<String> missing =
+                results.missing(run, id -> results.isUp(id) || results.isResumable(id));
+        boolean whole = run.missing(id -> results.isUp(id) || results.isSuspended(id)).isEmpty();
         boolean sealed =
                 run.outcome() != RunResult.Outcome.OPEN && run.needed().allMatch(Part::isSealed);
         return new ResultStatus(
                 run.gone().isPresent()
                         ? "deleted"
-                        : !missing.isEmpty() ? "partial" : sealed ? "sealed" : "open",
+                        : !whole ? "partial" : sealed ? "sealed" : "open",
                 run.needed().mapToLong(part -> part.seal().files()).sum(),
                 run.needed().mapToLong(part -> part.seal().bytes()).sum(),
                 run.needed()

@@ -8,6 +8,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.image.AssumedResult;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
+import io.stoker.model.image.SurvivingDisks;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.node.NodeState;
@@ -25,6 +26,7 @@ import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -107,6 +109,20 @@ public record ResultViews(Views views) {
         return views.node(nodeId).filter(node -> node.state() == NodeState.UP).isPresent();
     }
 
+    /// {@return whether a pool whose disks survive has merely suspended this node}
+    boolean isSuspended(int nodeId) {
+        return views.knownNode(nodeId).filter(disks()::isSuspended).isPresent();
+    }
+
+    /// {@return whether such a pool resumes it on demand}
+    boolean isResumable(int nodeId) {
+        return views.knownNode(nodeId).filter(disks()::isResumable).isPresent();
+    }
+
+    private SurvivingDisks disks() {
+        return new SurvivingDisks(views.pools(), views.reservations());
+    }
+
     Place placeOf(int nodeId) {
         return views.knownNode(nodeId)
                 .map(node -> Place.of(nodeId, node.spec()))
@@ -148,7 +164,12 @@ public record ResultViews(Views views) {
 
     /// {@return which files of a run cannot be read now, and why}
     public List<String> missing(RunResult run) {
-        return run.missing(this::isUp).stream()
+        return missing(run, this::isUp);
+    }
+
+    /// @param isThere tests a node's number
+    List<String> missing(RunResult run, IntPredicate isThere) {
+        return run.missing(isThere).stream()
                 .map(part ->
                         "the files of attempt %d on node %s %s"
                                 .formatted(
