@@ -51,7 +51,11 @@ class ResultTrialIT {
         RESUME,
         LOSS,
         DECOMMISSION,
-        FLIPPED_BIT
+        FLIPPED_BIT,
+        /// A pool suspends the node, whose result has to move first.
+        SCALE_DOWN,
+        /// A pool whose disks survive suspends it with the result.
+        SUSPEND
     }
 
     @TempDir private Path folder;
@@ -63,8 +67,10 @@ class ResultTrialIT {
     @SeededRange(last = 6)
     void aConsumerReadsAllOrNothing(long seed) throws IOException {
         Draws draws = Draws.stream(seed, "results");
-        shape = Shape.values()[Math.floorMod(seed, 3)];
-        After after = After.values()[Math.floorMod(seed, 4)];
+        // Each round through the disturbances gives each of them another shape.
+        int kinds = After.values().length;
+        After after = After.values()[Math.floorMod(seed, kinds)];
+        shape = Shape.values()[Math.floorMod(seed + Math.floorDiv(seed, kinds), 3)];
         During during = During.values()[draws.below(3)];
         cluster = new SeparateNodes(folder, UnaryOperator.identity(), NODES.toArray(String[]::new));
         produce(during);
@@ -79,6 +85,8 @@ class ResultTrialIT {
         if (after == After.LOSS) {
             cluster.awaitText("accept-partial", "why", reader);
             cluster.start(holder);
+        } else if (after == After.SUSPEND) {
+            cluster.resume(holder);
         }
         String state = cluster.end(reader);
 
@@ -141,6 +149,10 @@ class ResultTrialIT {
             case RESUME -> cluster.run("requeue", "--resume", task(0));
             case LOSS -> cluster.lose(holder);
             case DECOMMISSION -> cluster.run("decommission", holder);
+            case SCALE_DOWN, SUSPEND -> {
+                cluster.pool(holder, after == After.SUSPEND);
+                cluster.suspend(holder);
+            }
             case FLIPPED_BIT -> {
                 cluster.awaitText("sealed", "job", task(0));
                 for (String node : holders("second", 0)) {
