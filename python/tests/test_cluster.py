@@ -242,6 +242,34 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(list(self.client.job(f"{array.id}_1").logs(follow=True)), ["1"])
         self.assertEqual(array.wait(60), "COMPLETED")
 
+    def test_named_results(self) -> None:
+        job = self.client.submit(run="echo first > $STOKER_OUTPUT_DIR/weights")
+        job.wait(60)
+        first = job.save("model")
+        self.assertRegex(str(first), "/model:1$")
+        tune = "sed s/first/second/ $STOKER_INPUT_BASE/weights > $STOKER_OUTPUT_DIR/weights"
+        self.output(run=tune, inputs={"base": str(first)}, result="model")
+
+        model = self.client.result("model")
+        self.assertEqual((model.download("newest") / "weights").read_text(), "second\n")
+        self.assertEqual((first.download("a/b") / "weights").read_text(), "first\n")
+        self.assertEqual([f"{one}:1" for one in self.client.results()], [str(first)])
+        model.share("bob", "queue:default")
+        model.unshare("bob")
+        self.assertEqual(model.get()["sharedWith"], ["queue:default"])
+        first.delete()
+        self.assertEqual([one["version"] for one in model.get()["versions"]], [2])
+        model.delete()
+        self.assertRaisesRegex(stoker.ApiError, "no result", self.client.result, "model")
+
+    def test_a_result_that_cannot_be_saved_says_why(self) -> None:
+        job = self.client.submit(run="true")
+        job.wait(60)
+        self.assertRaisesRegex(ValueError, "without user or version", job.save, "empty:1")
+        self.assertRaisesRegex(ValueError, "USER/", self.client.result, "two words")
+        self.assertRaisesRegex(stoker.ApiError, "no checkpoint", job.save, "empty", checkpoint=True)
+        self.assertRaisesRegex(stoker.ApiError, "has written no file", job.save, "empty")
+
     def test_paths_and_times_are_the_submitters(self) -> None:
         folder = Path.home() / "a$b"
         folder.mkdir()

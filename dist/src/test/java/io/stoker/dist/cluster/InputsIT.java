@@ -52,6 +52,28 @@ class InputsIT {
         return shell().run("submit", "job.yaml", "--parsable", flag);
     }
 
+    @Test
+    void aWorkflowStepWithInputsNoneWaitsButGetsNoFiles() throws IOException {
+        Files.writeString(
+                folder.resolve("flow.yaml"),
+                """
+                name: order
+                jobs:
+                  write: {run: 'echo 1 > $STOKER_OUTPUT_DIR/a; touch %s/written'}
+                  plain: {needs: [write], retries: 0, run: 'test -f $STOKER_INPUT_DIR/a'}
+                  none:
+                    needs: [write]
+                    inputs: none
+                    retries: 0
+                    run: test -e %<s/written && test -z "${STOKER_INPUT_DIR-}"
+                """
+                        .formatted(folder));
+
+        Shell.Ran ran = shell().run("submit", "flow.yaml", "--wait");
+
+        assertThat(ran.code()).as(ran.err()).isZero();
+    }
+
     private String completed(String keys, String run) throws IOException {
         Shell.Ran ran = submit(keys, run, "--wait");
         assertThat(ran.code()).as(ran.err()).isZero();
