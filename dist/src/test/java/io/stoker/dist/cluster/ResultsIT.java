@@ -94,6 +94,22 @@ class ResultsIT {
     }
 
     @Test
+    void anAcceptedPartLetsTheReaderStart() {
+        try (SeparateNodes cluster = cluster("n1")) {
+            String job = halfDone(cluster, "");
+            cluster.lose("n1");
+            cluster.end(job);
+
+            assertThat(cluster.shell().run("accept-partial").err())
+                    .contains("such as `stoker accept-partial 12`");
+            assertThat(cluster.shell().run("accept-partial", job).err())
+                    .contains("is now what can be read of it");
+
+            assertThat(read(cluster, job)).isEqualTo("./notes:2\n./rows:2\n./second:2\n");
+        }
+    }
+
+    @Test
     void aRequeueKeepsTheEarlierResultAndResumesOnlyIfAsked() {
         try (SeparateNodes cluster = cluster("n1")) {
             String job =
