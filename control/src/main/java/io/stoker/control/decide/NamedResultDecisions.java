@@ -117,7 +117,11 @@ final class NamedResultDecisions {
         return run.gone()
                 .map(why -> "the result of job %d is gone: %s".formatted(from.jobId(), why))
                 .or(() ->
-                        run.missing(id -> ResultEvolver.isUp(state, id)).stream()
+                        run
+                                .missing(id ->
+                                        ResultEvolver.isUp(state, id)
+                                                || state.pools().isResumable(state, id))
+                                .stream()
                                 .findAny()
                                 .map(_ ->
                                         "the result of job %1$d is partial; `stoker job %1$d` names the missing node, and `stoker accept-partial %1$d` gives its part up"

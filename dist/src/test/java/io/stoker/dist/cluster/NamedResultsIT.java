@@ -89,6 +89,22 @@ class NamedResultsIT {
     }
 
     @Test
+    void savingAResultResumesItsSuspendedNode() {
+        try (var cluster = new SeparateNodes(folder, settings -> settings, "n1")) {
+            String job = cluster.submit("retries: 0", "echo good > $STOKER_OUTPUT_DIR/weights");
+            cluster.awaitText("sealed", "job", job);
+            cluster.pool("n1", true);
+            cluster.suspend("n1");
+
+            assertThat(cluster.shell().run("result", "save", job, "model").err())
+                    .contains("the cluster keeps trying");
+            cluster.resume("n1");
+
+            awaitCopies(cluster, "model", "n1");
+        }
+    }
+
+    @Test
     void copyingAVersionResumesItsSuspendedNode() {
         try (var cluster = new SeparateNodes(folder, settings -> settings, "n1")) {
             cluster.end(cluster.submit("result: model", "echo good > $STOKER_OUTPUT_DIR/weights"));

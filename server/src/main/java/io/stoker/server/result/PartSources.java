@@ -7,6 +7,7 @@ import io.stoker.model.edge.Frames;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.Place;
+import io.stoker.model.result.RunResult;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
@@ -266,6 +267,10 @@ final class PartSources implements ResultSource, AutoCloseable {
             commit(at ->
                     new ResultCommand.DropPlace(at, result.jobId(), part.id(), place, brief(why)));
         }
+    }
+
+    void resumeSuspended(long jobId, RunResult run) {
+        new SuspendedParts(results, controller).resume(jobId, run);
     }
 
     /// {@return a node's text, short enough for the journal}

@@ -133,6 +133,7 @@ public final class ResultRelay {
 
     private ResultPlan input(Asker asker, long id, PartSources sources) throws IOException {
         InputResults input = inputOf(asker, id);
+        boolean suspended = input.suspended(results::isUp, results::isResumable).isPresent();
         ResultPlan.Builder plan = ResultPlan.newBuilder();
         for (InputResults.Source one : input.sources()) {
             Optional<String> gone = one.run().gone();
@@ -140,7 +141,7 @@ public final class ResultRelay {
                 throw new ResultException(ResultException.Kind.GONE, gone.get());
             }
             for (String missing : results.missing(one.run())) {
-                if (input.required()) {
+                if (input.required() || suspended) {
                     await(asker, "input: " + missing, sources);
                     throw new ResultException(ResultException.Kind.AWAY, missing);
                 }

@@ -100,6 +100,7 @@ record VersionSaver(
         }
         List<String> missing = results.missing(run);
         if (!missing.isEmpty()) {
+            sources.resumeSuspended(from.jobId(), run);
             throw new ResultException(
                     run.gone().isPresent() ? ResultException.Kind.GONE : ResultException.Kind.AWAY,
                     missing.getFirst());
