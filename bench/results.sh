@@ -59,8 +59,8 @@ for size; do
   timed "a second reader" reads
   sync -f .
   timed rsync rsync -a "rsync://127.0.0.1:$rsyncd/a/$job/" copy
-  diff -r copy b/agent/inputs/"$job".*/outputs
-  rm -r copy
+  rm -rf copy b/agent/inputs/"$job".*
+  "$stoker" delete-outputs "$job" 2>/dev/null
   for node in a b; do
     echo "  largest heap of $node so far: $({ grep -oP '(?<=->)\d+M' $node.gc || echo 0M; } | sort -n | tail -1)"
   done

@@ -1,9 +1,13 @@
 package io.stoker.agent.peer;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.netty.channel.ChannelOption;
 import io.stoker.agent.store.ChunkSource;
 import io.stoker.agent.store.chunk.ContentId;
@@ -11,8 +15,11 @@ import io.stoker.agent.trust.PeerSecret;
 import io.stoker.protocol.proto.CheckpointPeersGrpc;
 import io.stoker.protocol.proto.ReadChunksRequest;
 import io.stoker.protocol.proto.ReadManifestRequest;
-import io.stoker.protocol.proto.ResultPeer;
+import io.stoker.protocol.proto.ResultFolder;
+import io.stoker.protocol.proto.StoredChunks;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,29 +32,19 @@ public final class Peer implements ChunkSource {
 
     private static final long ANSWER_SECONDS = 30;
 
+    /// Room for the chunks of one request, and a few bytes before each.
+    public static final int BUFFER_BYTES = MOST_ASKED_BYTES + 8 * MOST_ASKED;
+
     /// A firewall may drop the packets.
     private static final int CONNECT_MILLIS = 5_000;
 
     private final String endpoint;
-    private final ReadChunksRequest template;
+
     private final ManagedChannel channel;
     private final CheckpointPeersGrpc.CheckpointPeersBlockingStub stub;
 
     /// @param endpoint host:port
     public Peer(String endpoint, PeerSecret secret) {
-        this(endpoint, secret, ReadChunksRequest.getDefaultInstance());
-    }
-
-    /// For the chunks of one result.
-    public Peer(ResultPeer place, PeerSecret secret) {
-        this(
-                place.getEndpoint(),
-                secret,
-                ReadChunksRequest.newBuilder().setResult(place.getFolder()).build());
-    }
-
-    private Peer(String endpoint, PeerSecret secret, ReadChunksRequest template) {
-        this.template = template;
         this.endpoint = endpoint;
         this.channel =
                 secret.open(NettyChannelBuilder.forTarget("dns:///" + endpoint))
@@ -79,7 +76,7 @@ public final class Peer implements ChunkSource {
         return ask(peer ->
                 peer
                         .readChunks(
-                                template.toBuilder()
+                                ReadChunksRequest.newBuilder()
                                         .setCheckpoint(bytes(List.of(checkpoint)))
                                         .setChunks(bytes(chunks))
                                         .build())
@@ -87,6 +84,48 @@ public final class Peer implements ChunkSource {
                         .stream()
                         .map(ByteString::toByteArray)
                         .toList());
+    }
+
+    /// {@return chunks of a sealed result, one after the other}
+    ///
+    /// @param buffer of [#BUFFER_BYTES], which holds them. New arrays for each answer would outlive
+    ///   collections, and the heap would grow with the copy.
+    public InputStream chunks(
+            ResultFolder folder, ContentId digest, List<ContentId> chunks, byte[] buffer)
+            throws IOException {
+        var request =
+                ReadChunksRequest.newBuilder()
+                        .setResult(folder)
+                        .setCheckpoint(bytes(List.of(digest)))
+                        .setChunks(bytes(chunks))
+                        .build();
+        var method = CheckpointPeersGrpc.getReadChunksMethod();
+        var buffered = method.toBuilder(method.getRequestMarshaller(), new Into(buffer)).build();
+        StoredChunks answer =
+                ask(peer ->
+                        ClientCalls.blockingUnaryCall(
+                                channel, buffered, peer.getCallOptions(), request));
+        return ByteString.copyFrom(answer.getStoredList()).newInput();
+    }
+
+    private record Into(byte[] buffer) implements MethodDescriptor.Marshaller<StoredChunks> {
+        @Override
+        public InputStream stream(StoredChunks answer) {
+            return answer.toByteString().newInput();
+        }
+
+        @Override
+        public StoredChunks parse(InputStream message) {
+            try {
+                int length = message.readNBytes(buffer, 0, buffer.length);
+                CodedInputStream fields =
+                        UnsafeByteOperations.unsafeWrap(buffer, 0, length).newCodedInput();
+                fields.enableAliasing(true);
+                return StoredChunks.parseFrom(fields);
+            } catch (IOException malformed) {
+                throw new UncheckedIOException(malformed);
+            }
+        }
     }
 
     private <T> T ask(Call<T> call) throws IOException {

@@ -24,7 +24,6 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -43,7 +42,7 @@ final class FolderReader implements Closeable {
 
     private final Optional<UserFiles> rights;
 
-    private final ByteBuffer buffer = ByteBuffer.allocate(FileStream.CHUNK_BYTES);
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
     private final MessageDigest digest = Sha256.newDigest();
 
     // Neighbours in a manifest mostly share their folder.
@@ -104,14 +103,23 @@ final class FolderReader implements Closeable {
 
     private ByteBuffer chunk(SeekableByteChannel file, ResultEntry entry, long size, long chunk)
             throws IOException {
-        buffer.clear().limit(FileStream.chunkLength(size, chunk));
+        int length = FileStream.chunkLength(size, chunk);
+        if (buffer.capacity() < length) {
+            buffer = ByteBuffer.allocate(FileStream.CHUNK_BYTES);
+        }
+        return fill(buffer.clear().limit(length), file, entry, chunk);
+    }
+
+    private static ByteBuffer fill(
+            ByteBuffer into, SeekableByteChannel file, ResultEntry entry, long chunk)
+            throws IOException {
         file.position(chunk * FileStream.CHUNK_BYTES);
-        while (buffer.hasRemaining()) {
-            if (file.read(buffer) < 0) {
+        while (into.hasRemaining()) {
+            if (file.read(into) < 0) {
                 throw changed(entry);
             }
         }
-        return buffer.flip();
+        return into.flip();
     }
 
     private static ResultException changed(ResultEntry entry) {
@@ -149,8 +157,7 @@ final class FolderReader implements Closeable {
             if (file.size() != entry.getSize()) {
                 throw changed(entry);
             }
-            return Arrays.copyOf(
-                    chunk(file, entry, entry.getSize(), wanted.number()).array(), wanted.length());
+            return fill(ByteBuffer.allocate(wanted.length()), file, entry, wanted.number()).array();
         }
     }
 

@@ -5,7 +5,6 @@ import io.stoker.agent.store.ChunkSource;
 import io.stoker.agent.store.chunk.ContentId;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.model.edge.BulkInputStream;
-import io.stoker.protocol.files.PieceInput;
 import io.stoker.protocol.proto.ResultEntry;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultManifest;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -35,9 +33,8 @@ import org.slf4j.LoggerFactory;
 final class RemoteFiles implements ResultSource {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteFiles.class);
 
-    /// Requests of 1 MiB that are under way at once. With more, their answers would outlive the
-    /// young generation, and the agent's heap would grow with the copy.
-    private static final int WINDOW = 3;
+    /// Requests of 1 MiB that are under way at once.
+    private static final int WINDOW = 4;
 
     private final ResultSource leader;
     private final PeerSecret secret;
@@ -62,28 +59,30 @@ final class RemoteFiles implements ResultSource {
                 && files.stream().allMatch(ResultEntry::getHashed)
                 && leader.locate(folder) instanceof ResultPeer place
                 && !place.getEndpoint().isEmpty()) {
-            return new Chunks(
-                    new Peer(place, secret), ContentId.parse(digest), folder, FileChunk.of(files));
+            return new Chunks(place, ContentId.parse(digest), folder, FileChunk.of(files));
         }
         return leader.read(folder, files);
     }
 
     /// @param first the place of its first chunk among all
-    private record Request(int first, Future<List<byte[]>> answer) {}
+    private record Request(int first, byte[] buffer, Future<InputStream> answer) {}
 
     /// The leader sends what the peer does not: nodes may be unable to reach each other, and the
     /// leader must learn why a folder cannot be read.
     private final class Chunks extends BulkInputStream {
         private final Peer peer;
+        private final ResultPeer place;
         private final ContentId digest;
         private final ResultFolder folder;
         private final List<FileChunk> chunks;
         private final Queue<Request> requests = new ArrayDeque<>();
+        private final Queue<byte[]> freeBuffers = new ArrayDeque<>();
         private int requested;
         private InputStream current = InputStream.nullInputStream();
 
-        Chunks(Peer peer, ContentId digest, ResultFolder folder, List<FileChunk> chunks) {
-            this.peer = peer;
+        Chunks(ResultPeer place, ContentId digest, ResultFolder folder, List<FileChunk> chunks) {
+            this.peer = new Peer(place.getEndpoint(), secret);
+            this.place = place;
             this.digest = digest;
             this.folder = folder;
             this.chunks = chunks;
@@ -103,6 +102,8 @@ final class RemoteFiles implements ResultSource {
                     return -1;
                 }
                 current = answer(next);
+                // No request is made until all of it is read.
+                freeBuffers.add(next.buffer());
             }
         }
 
@@ -118,15 +119,16 @@ final class RemoteFiles implements ResultSource {
                 }
                 ids.add(chunks.get(requested).id());
             }
-            var task = new FutureTask<>(() -> peer.chunks(digest, ids));
+            byte[] buffer =
+                    freeBuffers.isEmpty() ? new byte[Peer.BUFFER_BYTES] : freeBuffers.remove();
+            var task = new FutureTask<>(() -> peer.chunks(place.getFolder(), digest, ids, buffer));
             Thread.startVirtualThread(task);
-            requests.add(new Request(first, task));
+            requests.add(new Request(first, buffer, task));
         }
 
         private InputStream answer(Request request) throws IOException {
             try {
-                Queue<byte[]> pieces = new ArrayDeque<>(request.answer().get());
-                return new PieceInput(() -> Optional.ofNullable(pieces.poll()));
+                return request.answer().get();
             } catch (ExecutionException failed) {
                 LOG.info(
                         "job {}: its result is read through the leader: {}",

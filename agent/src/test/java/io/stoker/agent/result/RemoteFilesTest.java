@@ -213,17 +213,15 @@ class RemoteFilesTest {
         ResultManifest manifest = node.list(FOLDER, ResultRequest.Listing.SEALED);
         ContentId digest = ContentId.parse(Manifests.seal(manifest).digest());
         ContentId chunk = new FileChunk(manifest.getEntries(0), 0).id();
-        ResultPeer place = new Leader(node, server.endpoint(), relayedBytes).locate(FOLDER);
+        byte[] buffer = new byte[Peer.BUFFER_BYTES];
 
-        try (var peer = new Peer(place, secret)) {
-            assertThatThrownBy(() -> peer.chunks(chunk, List.of(chunk)))
+        try (var peer = new Peer(server.endpoint(), secret)) {
+            assertThatThrownBy(() -> peer.chunks(FOLDER, chunk, List.of(chunk), buffer))
                     .hasMessageContaining("no result");
-            assertThatThrownBy(() -> peer.chunks(digest, List.of(digest)))
+            assertThatThrownBy(() -> peer.chunks(FOLDER, digest, List.of(digest), buffer))
                     .hasMessageContaining("no chunk");
             assertThatThrownBy(() -> peer.manifest(digest)).isInstanceOf(IOException.class);
-            assertThat(peer.chunks(digest, List.of(chunk)).getFirst())
-                    .asString()
-                    .isEqualTo("weights");
+            assertThat(peer.chunks(FOLDER, digest, List.of(chunk), buffer)).hasContent("weights");
         }
     }
 }
