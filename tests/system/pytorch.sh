@@ -4,6 +4,7 @@
 # The benchmarks failover_times and failover_rescue_times run only by name.
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
+# piece: cards 120s shared cards_one_worker cards_packed_gang cards_step late_worker_example
 # piece: protocol 180s shared failover_protocol
 # piece: warm 280s shared failover_warm
 # piece: resume 200s shared failover_resume
@@ -158,6 +159,25 @@ YAML
   completes_in_attempt 2
 }
 
+# What Accelerate, Transformers and Lightning decide where they find GPUs: decides JOB_KEYS COMMAND EXPECTED
+decides() {
+  rm -f decisions
+  submit job.yaml <<<"{$1, retries: 0, run: '$2 $programs/with_cards.py'}"
+  completes_in_attempt 1
+  holds decisions "$3"
+}
+cards_one_worker() {
+  decides "gpus: 1" python NO:1/1x1/alone
+  decides "gpus: 2" python NO:1/2x1/starts-ranks
+}
+cards_packed_gang() { decides "workers: 2, gpus: 1" python "MULTI_GPU:2/1x2/joins MULTI_GPU:2/1x2/joins"; }
+cards_step() { decides "gpus: 4, launcher: batch" "srun python" NO:1/4x1/joins; }
+
+late_worker_example() {
+  cp "$programs"/../../../examples/cluster-check/late[-_]worker.* .
+  timeout 150 "$stoker" submit late-worker.yaml -e BACKEND=gloo --wait >"$work/job.out" 2>&1 || fail "the check of a late worker"
+}
+
 submitit_map_array() {
   timeout 150 python "$programs/sweep.py" >"$work/job.out" 2>&1 || fail "submitit: $(tail -n 5 logs/*.err)"
 }
@@ -195,7 +215,8 @@ failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transf
 (($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume failover_generated \
   failover_protocol failover_warm failover_rescue failover_rescue_frameworks \
   failover_replacement failover_cases failover_faults lightning_default_launcher \
-  lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
+  lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array \
+  cards_{one_worker,packed_gang,step} late_worker_example
 for check; do
   echo "-- $check (at $SECONDS s)"
   [[ $check = failover_* || -v pids[up] ]] || start_single_node

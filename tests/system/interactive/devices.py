@@ -129,7 +129,7 @@ def check_peers() -> None:
         return [word for word in said.split() if word in ("nvidia0", "nvidia1")]
 
     fixed = submit(workers=2, gpus=1, image="small", run=PROBE + "sleep 600")
-    until("both workers have looked", lambda: stoker("logs", fixed).stdout.count(b"cuda=GPU-") == 2)
+    until("both workers have looked", lambda: stoker("logs", fixed).stdout.count(b"cuda=") == 2)
     assert output("logs", fixed).count("nvidia0 nvidia1") == 2
     cancel(fixed)
     other = running("--gpus", "1", "--", "sleep", "600")

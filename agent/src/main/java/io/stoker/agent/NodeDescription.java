@@ -1,5 +1,6 @@
 package io.stoker.agent;
 
+import io.stoker.agent.gpu.DriverVersion;
 import io.stoker.agent.gpu.GpuInventory;
 import io.stoker.agent.gpu.GpuStatus;
 import io.stoker.agent.health.GpuWatch;
@@ -21,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,6 +42,7 @@ final class NodeDescription {
     private GpuInventory inventory;
     private PreparedHost.InForce inForce;
     private RdmaPorts.Verdict network = new RdmaPorts.Verdict(0, List.of());
+    private Optional<String> driver = Optional.empty();
     private int untilRefresh;
 
     NodeDescription(
@@ -84,6 +87,7 @@ final class NodeDescription {
             inventory = sample.inventory();
             inForce = host.refresh(config);
             network = ports.read(now);
+            driver = DriverVersion.of(config.hardware().root(), inventory);
         }
         List<Finding> findings = new ArrayList<>(inForce.findings());
         findings.addAll(network.findings());
@@ -129,6 +133,11 @@ final class NodeDescription {
     private SortedMap<String, String> labels(GpuWatch.Sample sample) {
         SortedMap<String, String> labels = new TreeMap<>(fixed.labels());
         labels.putIfAbsent("limits", inForce.limits().words().replace(' ', ','));
+        driver.ifPresent(version -> {
+            labels.putIfAbsent(NodeHardware.DRIVER, version);
+            labels.putIfAbsent(
+                    NodeHardware.DRIVER_MAJOR, version.substring(0, version.indexOf('.')));
+        });
         if (!inventory.nvlinkDomain().isEmpty()) {
             labels.putIfAbsent(NodeHardware.NVLINK_DOMAIN, inventory.nvlinkDomain());
         }

@@ -6,6 +6,7 @@ import io.stoker.agent.gpu.GpuDevice;
 import io.stoker.agent.gpu.GpuReading;
 import io.stoker.model.capacity.GpuSpec;
 import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.testing.machine.TestMachine;
 import java.io.IOException;
@@ -38,6 +39,20 @@ class MachinesTest extends OnMachines {
         assertThat(spec.islands()).isEmpty();
         assertThat(spec.rack()).isEmpty();
         assertThat(NodeHardware.numaMasks(spec)).containsExactly(0x0fL, 0xf0L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x86_64 Kernel Module", "Open Kernel Module for x86_64"})
+    void selectorsFindTheDriversVersion(String module) throws Exception {
+        machine = TestMachine.hgxH100(directory);
+        machine.write(
+                "proc/driver/nvidia/version",
+                "NVRM version: NVIDIA UNIX %s  580.65.06  Release Build\nGCC version:  gcc version 13.3.0\n"
+                        .formatted(module));
+        NodeSpec spec = sound();
+        assertThat(List.of("driver=580.65.06", "driver-major=570|driver-major=580"))
+                .allMatch(text -> NodeSelector.parse(text).matches(spec));
+        assertThat(NodeSelector.parse("driver-major=570").matches(spec)).isFalse();
     }
 
     @Test

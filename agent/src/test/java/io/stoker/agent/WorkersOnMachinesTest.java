@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -72,7 +73,39 @@ class WorkersOnMachinesTest {
                 1,
                 0b110000);
         assertThat(log(0).lines())
-                .containsExactlyInAnyOrder("GPU-e000000000000004 0", "GPU-e000000000000005 0");
+                .containsExactlyInAnyOrderElementsOf(
+                        agent.isolation().words().contains("devices")
+                                ? List.of("0", "1")
+                                : List.of("GPU-e000000000000004 0", "GPU-e000000000000005 0"));
+    }
+
+    @Test
+    void packedWorkersGetIndexesThatHoldUntilTheLastOneEnds() throws Exception {
+        startAgent(TestMachine.gb200Tray(directory, 1));
+        assumeTrue(agent.isolation().words().contains("devices"), "needs a device filter");
+        String files =
+                "for n in 0 1 2 3; do rm root/dev/nvidia$n; mknod root/dev/nvidia$n c 195 $n; done";
+        assertThat(
+                        new ProcessBuilder("sh", "-ec", files)
+                                .directory(directory.toFile())
+                                .start()
+                                .waitFor())
+                .isZero();
+        JobSpec job =
+                AgentProcessTest.script(
+                        """
+                        cd %s; echo $CUDA_VISIBLE_DEVICES
+                        [ $STOKER_RANK = 1 ] || exec touch ended
+                        until [ -e ended ]; do sleep 0.05; done; sleep 1
+                        for n in 0 1 2 3; do [[ $( (: <root/dev/nvidia$n) 2>&1) = *permitted ]] || echo opens $n; done
+                        """
+                                .formatted(directory));
+
+        start(job, 0, 2, 0b0010);
+        start(job, 1, 2, 0b1100);
+
+        assertThat(log(1)).isEqualTo("1,2\nopens 1\nopens 2\nopens 3\n");
+        assertThat(log(0)).isEqualTo("0\n");
     }
 
     @Test
@@ -97,6 +130,7 @@ class WorkersOnMachinesTest {
                                 """
                                 look() { for f in /dev/nvidia? /dev/*imex*/*; do (: <$f) 2>&1 | grep -q permitted || echo ${f##*/}; done; }
                                 echo $(look); until [ -e /flags/$STOKER_RANK ]; do sleep 0.05; done; echo $(look)
+                                exit $STOKER_RANK
                                 """)
                         .withEnvironment(
                                 new TreeMap<>(

@@ -23,7 +23,7 @@ public final class ContainerDevices {
         DriverFiles files = worker.gpus.files();
         ContainerEdits edits = ownGpus(worker);
         existing(files, worker.channels).forEach(edits::add);
-        if (worker.scope == WorkerGpus.Scope.JOB) {
+        if (worker.scope.opensPeers()) {
             addPeers(worker, cell, edits);
         }
         worker.mps.ifPresent(pipes -> {

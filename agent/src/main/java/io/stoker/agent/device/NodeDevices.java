@@ -157,6 +157,7 @@ public final class NodeDevices {
         hold(key, gpus, holds, channels);
         access.guard(gpus.possible());
         long others = gpus.real().isEmpty() ? 0 : peers.reach(key, order) & ~holds.gpuMask();
+        Optional<Path> pipes = share(key, order, gpus, variables);
         var worker =
                 new WorkerGpus(
                         gpus,
@@ -164,7 +165,11 @@ public final class NodeDevices {
                         scope(order, gpus, others),
                         others,
                         channels,
-                        share(key, order, gpus, variables));
+                        pipes,
+                        pipes.equals(Optional.of(mps.site())));
+        if (worker.scope == Scope.FIXED_JOB) {
+            new CountedGpus(directory).note(order.spec());
+        }
         Map<String, String> named = worker.variables();
         if (mps.wanted() && worker.mps.isEmpty() && mps.siteHasDaemon()) {
             // CUDA bypasses MPS where it finds no daemon.
@@ -202,8 +207,12 @@ public final class NodeDevices {
         if (!filtered(own)) {
             return order.spec().launch().image().isEmpty() ? Scope.NODE : Scope.WORKER;
         }
-        return gpus.within(others).isEmpty() || !own.stream().allMatch(WorkerGpus::hasId)
-                ? Scope.WORKER
+        if (gpus.within(others).isEmpty() || !own.stream().allMatch(WorkerGpus::hasId)) {
+            return Scope.WORKER;
+        }
+        boolean known = (others | order.allocation().gpuMask()) != -1;
+        return known && order.spec().failures().killsOnBadExit() && !gpus.has(Vendor.AMD)
+                ? Scope.FIXED_JOB
                 : Scope.JOB;
     }
 
@@ -272,7 +281,7 @@ public final class NodeDevices {
     /// Closes all other devices to a worker whose control groups exist.
     public void enforce(WorkerKey key, WorkerGpus worker) throws IOException {
         if (filtered(worker.own())) {
-            access.enforce(key, worker.scope == Scope.JOB, workers.resolve(key.directoryName()));
+            access.enforce(key, worker.scope.opensPeers(), workers.resolve(key.directoryName()));
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /// What one worker gets of the node's GPUs, and the names by which it finds them.
 public final class WorkerGpus {
-    /// Marks a worker whose GPUs are in [#ROCR]. `CUDA_VISIBLE_DEVICES` then counts within that
+    /// Marks a worker with AMD's GPUs. If it has [#ROCR], `CUDA_VISIBLE_DEVICES` counts within that
     /// list.
     public static final String VENDOR = "STOKER_GPU_VENDOR";
 
@@ -31,7 +31,13 @@ public final class WorkerGpus {
         /// Its own, which it counts from 0.
         WORKER,
         /// Those of its job, whose indexes shift as workers come and go.
-        JOB
+        JOB,
+        /// Those of its job, whose workers here all give up their GPUs together.
+        FIXED_JOB;
+
+        boolean opensPeers() {
+            return this == JOB || this == FIXED_JOB;
+        }
     }
 
     final GpuFiles gpus;
@@ -44,13 +50,18 @@ public final class WorkerGpus {
     final List<DeviceFile> channels;
     final Optional<Path> mps;
 
+    /// Whether its MPS daemon is the site's, and not one for its GPU alone.
+    private final boolean mpsOfSite;
+
     WorkerGpus(
             GpuFiles gpus,
             Allocation holds,
             Scope scope,
             long peers,
             List<DeviceFile> channels,
-            Optional<Path> mps) {
+            Optional<Path> mps,
+            boolean mpsOfSite) {
+        this.mpsOfSite = mpsOfSite;
         this.gpus = gpus;
         this.holds = holds;
         this.scope = scope;
@@ -84,13 +95,24 @@ public final class WorkerGpus {
         String ids = names(this::id);
         if (gpus.has(Vendor.AMD) && own.stream().allMatch(gpu -> gpu.vendor() == Vendor.AMD)) {
             String indexes = scope == Scope.NODE ? names(gpu -> "" + gpu.driverIndex()) : counted;
-            all.put(ROCR, own.stream().allMatch(WorkerGpus::hasId) ? ids : indexes);
+            // Ray and verl refuse both variables together.
+            if (scope != Scope.WORKER) {
+                all.put(ROCR, own.stream().allMatch(WorkerGpus::hasId) ? ids : indexes);
+            }
             all.put(CUDA, counted);
             all.put(VENDOR, "amd");
         } else if (!own.isEmpty() && needsIds()) {
             all.put(CUDA, ids);
         } else if (!own.isEmpty() && scope == Scope.WORKER) {
             all.put(CUDA, counted);
+        } else if (!own.isEmpty() && scope == Scope.FIXED_JOB) {
+            all.put(
+                    CUDA,
+                    names(gpu ->
+                            Long.toString(
+                                    ofJob().stream()
+                                            .filter(one -> one.driverIndex() < gpu.driverIndex())
+                                            .count())));
         }
         if (lacksPeers()) {
             all.put("NCCL_P2P_DISABLE", "1");
@@ -128,12 +150,20 @@ public final class WorkerGpus {
         return GpuFiles.slice(gpu, holds.migSlices()).orElse(gpu.spec().uuid());
     }
 
-    /// An MPS daemon numbers the GPUs anew.
+    private List<GpuDevice> ofJob() {
+        return gpus.within(holds.gpuMask() | peers);
+    }
+
+    /// An MPS daemon numbers the GPUs anew: its only GPU is 0 for CUDA, and must be so for NVML
+    /// too.
     private boolean needsIds() {
         return holds.migSlices() != 0
-                || mps.isPresent()
+                || mps.isPresent() && (mpsOfSite || scope != Scope.WORKER)
                 || switch (scope) {
                     case JOB -> true;
+                    case FIXED_JOB ->
+                            !ofJob().stream()
+                                    .allMatch(gpu -> gpu.driverIndex() >= 0 && gpus.present(gpu));
                     case WORKER -> !own().stream().allMatch(gpus::present);
                     case NODE ->
                             own().stream()
@@ -152,7 +182,9 @@ public final class WorkerGpus {
     public static Map<String, String> narrowed(Map<String, String> variables, List<String> some) {
         List<String> ids = List.of(variables.getOrDefault(ROCR, "").split(","));
         List<String> counted = IntStream.range(0, ids.size()).mapToObj(Integer::toString).toList();
-        if (!variables.containsKey(VENDOR) || !counted.containsAll(some)) {
+        if (!variables.containsKey(VENDOR)
+                || !variables.containsKey(ROCR)
+                || !counted.containsAll(some)) {
             return Map.of(CUDA, String.join(",", some));
         }
         List<String> chosen =

@@ -1,8 +1,11 @@
 package io.stoker.agent.launch;
 
 import io.stoker.model.ElasticRules;
+import io.stoker.model.JobSpec;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.RefusedStarts;
+import io.stoker.model.gang.NamedLauncher;
+import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.worker.Order;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,6 +34,18 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
             Pattern.compile(
                     "torchrun|torch\\.distributed\\.(run|launch)|accelerate|deepspeed|\\.sh\\b");
 
+    /// {@return whether the worker is and stays the only one of a job that names no launcher} It is
+    /// then no rank: libraries take `RANK` or `LOCAL_RANK` as proof that a launcher has started
+    /// them.
+    public boolean isLone() {
+        JobSpec job = order.spec();
+        return place.workers() == 1
+                && !NamedLauncher.isIn(job)
+                && job.roles().isEmpty()
+                && !job.elastic().active()
+                && WorkerRetries.of(job).isEmpty();
+    }
+
     /// Adds where the gang meets.
     public void meeting(Map<String, String> variables) {
         variables.put("MASTER_ADDR", order.gang().masterAddress());
@@ -50,6 +65,11 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
         put(variables, "TORCHELASTIC_RESTART_COUNT", RefusedStarts.restarts(order));
         put(variables, "TORCHELASTIC_MAX_RESTARTS", order.spec().retries().maxRetries());
         variables.put("TORCHELASTIC_RUN_ID", runId());
+        threads(variables);
+    }
+
+    /// Adds the size of each rank's thread pool.
+    public void threads(Map<String, String> variables) {
         int cores = order.allocation().cpuMilli() / 1_000 / ranks;
         put(variables, "OMP_NUM_THREADS", Math.max(1, cores));
     }
@@ -107,11 +127,6 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
         if (STARTS_RANKS.matcher(command).find()) {
             int cores = order.allocation().cpuMilli() / 1_000 / processes;
             put(variables, "OMP_NUM_THREADS", Math.max(1, cores));
-        }
-        if (place.workers() == 1 && !order.spec().elastic().active()) {
-            // By these, Lightning and Accelerate believe that their ranks were started for them.
-            variables.remove("LOCAL_RANK");
-            variables.remove("TORCHELASTIC_RUN_ID");
         }
     }
 

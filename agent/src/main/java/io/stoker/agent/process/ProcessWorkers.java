@@ -8,6 +8,7 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
+import io.stoker.agent.device.CountedGpus;
 import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.os.DiskSpace;
@@ -82,6 +83,7 @@ public final class ProcessWorkers implements AutoCloseable {
     private static final long ADOPTED_POLL_MILLIS = 100;
     private static final long LIFE_POLL_MILLIS = 500;
     private static final long STOP_POLL_MILLIS = 50;
+    private static final long PEER_POLL_MILLIS = 100;
     private static final long MAX_SWEEP_PAUSE_MILLIS = 1_000;
 
     /// What an agent finds of a worker that one before it started.
@@ -501,6 +503,27 @@ public final class ProcessWorkers implements AutoCloseable {
         sweep(key, worker, exit, stops.forget(worker), 1);
     }
 
+    private void releaseWithPeers(WorkerKey key, LiveWorker worker, WorkerExit exit) {
+        if (exit.cause() == Cause.SUCCESS
+                && hasRunningPeer(key)
+                && new CountedGpus(worker.directory()).isNoted()) {
+            stopPoller.schedule(
+                    () -> finishers.execute(() -> releaseWithPeers(key, worker, exit)),
+                    PEER_POLL_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        } else {
+            release(key, worker, exit);
+        }
+    }
+
+    private boolean hasRunningPeer(WorkerKey key) {
+        Predicate<WorkerKey> isPeer =
+                one -> one.jobId() == key.jobId() && one.epoch() == key.epoch() && !one.equals(key);
+        return starts.pending().stream().anyMatch(isPeer)
+                || live.entrySet().stream()
+                        .anyMatch(one -> isPeer.test(one.getKey()) && one.getValue().alive());
+    }
+
     /// Reports the exit, which frees the worker's GPUs, only after its last process has gone.
     private void sweep(
             WorkerKey key,
@@ -511,7 +534,7 @@ public final class ProcessWorkers implements AutoCloseable {
         List<ProcessStat> left = new ArrayList<>();
         attempt(key, () -> left.addAll(leftovers.sweep(worker, seen)));
         if (left.isEmpty()) {
-            release(key, worker, exit);
+            releaseWithPeers(key, worker, exit);
             return;
         }
         exitTime(key).discard();

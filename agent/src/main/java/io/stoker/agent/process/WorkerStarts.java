@@ -217,6 +217,10 @@ public final class WorkerStarts {
         });
     }
 
+    Set<WorkerKey> pending() {
+        return pending.keySet();
+    }
+
     /// {@return the exit of a worker whose process an abort has killed, once}
     Optional<WorkerExit> takeAborted(WorkerKey key) {
         return Optional.ofNullable(killed.remove(key));

@@ -265,8 +265,12 @@ public record WorkerEnvironment(
         switch (launch.launcher()) {
             case TORCHRUN -> {
                 TorchVariables torch = torch(order, place, 1);
-                torch.common(variables);
-                variables.putAll(torch.ofRank(0));
+                if (torch.isLone()) {
+                    torch.threads(variables);
+                } else {
+                    torch.common(variables);
+                    variables.putAll(torch.ofRank(0));
+                }
                 torch.torchrun(variables, each, address);
                 if (each > 1) {
                     torch.severalRanks(

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -33,6 +34,8 @@ final class StepVariables {
 
     private static final Pattern OF_RANK =
             Pattern.compile("(LOCAL_)?(RANK|WORLD_SIZE)|PMIX?_(?!MCA_).*");
+
+    private static final List<String> MEETING = List.of("MASTER_ADDR", "MASTER_PORT");
 
     /// Carries the cores that a step has named to its workers, where it becomes
     /// `SLURM_CPUS_ON_NODE`.
@@ -79,7 +82,7 @@ final class StepVariables {
         if (step.cpusPerTask() > 0) {
             all.put("SLURM_CPUS_PER_TASK", Integer.toString(step.cpusPerTask()));
         }
-        if (!step.startsRanks()) {
+        if (!step.startsRanks() && step.taskCount() > 1) {
             all.putIfAbsent("WORLD_SIZE", tasks);
         }
         return all;
@@ -151,8 +154,14 @@ final class StepVariables {
         if (!all.getOrDefault("CUDA_VISIBLE_DEVICES", "").isEmpty()) {
             all.put("SLURM_STEP_GPUS", all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
         }
-        if (!part.getStartsRanks()) {
+        if (areRanks(part, all)) {
             all.putIfAbsent("LOCAL_WORLD_SIZE", Integer.toString(part.getTasksCount()));
+        }
+        // A script that has set either of them means the task to use both.
+        if (isLone(all)
+                && MEETING.stream()
+                        .allMatch(name -> Objects.equals(all.get(name), own.get(name)))) {
+            MEETING.forEach(all::remove);
         }
         String path = all.getOrDefault("PATH", "");
         if (!List.of(path.split(":")).contains(tools)) {
@@ -160,6 +169,15 @@ final class StepVariables {
         }
         PythonPackage.addTo(all, Path.of(tools));
         return all;
+    }
+
+    private static boolean isLone(Map<String, String> all) {
+        return "1".equals(all.get("SLURM_STEP_NUM_TASKS"));
+    }
+
+    /// Libraries take a rank's variables as proof that a launcher has started several processes.
+    private static boolean areRanks(StepStart part, Map<String, String> all) {
+        return !part.getStartsRanks() && !isLone(all);
     }
 
     private static boolean ofWorker(String name) {
@@ -189,10 +207,10 @@ final class StepVariables {
             if (bound) {
                 own.putAll(WorkerGpus.narrowed(all, seen));
             }
-            if (!part.getStartsRanks() && !all.containsKey("RANK")) {
+            if (areRanks(part, all) && !all.containsKey("RANK")) {
                 own.put("RANK", number);
             }
-            if (!part.getStartsRanks() && !all.containsKey("LOCAL_RANK")) {
+            if (areRanks(part, all) && !all.containsKey("LOCAL_RANK")) {
                 own.put("LOCAL_RANK", Integer.toString(bound && !seen.isEmpty() ? 0 : i));
             }
             Map<String, String> fields = new TreeMap<>(all);

@@ -96,8 +96,8 @@ class ContainerDevicesTest {
                         WorkerGpus.Scope.WORKER,
                         0,
                         List.of(),
-                        Optional.of(root.resolve("site"))
-                                .filter(_ -> milli < 1_000 && slices == 0));
+                        Optional.of(root.resolve("site")).filter(_ -> milli < 1_000 && slices == 0),
+                        true);
         ContainerEdits edits = ContainerDevices.of(worker, Cell.NONE);
         worker.variables().forEach(edits.environment()::putIfAbsent);
         return edits;

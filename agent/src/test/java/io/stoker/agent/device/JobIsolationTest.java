@@ -114,7 +114,8 @@ class JobIsolationTest {
         Started peer = node.start(first);
         Started single = node.start(order(2, 0, 1, 0b1100));
         assertThat(opens(peer)).isEqualTo("2 3");
-        assertThat(peer.variables()).containsExactly(Map.entry(WorkerGpus.CUDA, "GPU-0"));
+        assertThat(peer.variables()).containsExactly(Map.entry(WorkerGpus.CUDA, "0"));
+        assertThat(node.start(second).variables()).containsExactly(Map.entry(WorkerGpus.CUDA, "1"));
         assertThat(opens(single)).isEqualTo("0 1");
         assertThat(single.variables()).containsExactly(Map.entry(WorkerGpus.CUDA, "0,1"));
     }
@@ -250,7 +251,8 @@ class JobIsolationTest {
         Started partition = node.start(order(2, 1, 2, 0b10));
         assertThat(opens(partition, "dri/renderD")).isEqualTo("136");
         assertThat(partition.variables())
-                .containsEntry(WorkerGpus.ROCR, "0")
+                .containsEntry(WorkerGpus.CUDA, "0")
+                .doesNotContainKey(WorkerGpus.ROCR)
                 .containsEntry("NCCL_P2P_DISABLE", "1");
     }
 

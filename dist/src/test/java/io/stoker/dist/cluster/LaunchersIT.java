@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,44 @@ class LaunchersIT {
                         "rank 1 of 4 on %s, local 1: sum 6".formatted(first),
                         "rank 2 of 4 on %s, local 0: sum 6".formatted(second),
                         "rank 3 of 4 on %s, local 1: sum 6".formatted(second));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    gpus: 1 | $SHOW | ''
+                    gpus: 2 | $SHOW | ''
+                    gpus: 2, launcher: torchrun | $SHOW | LOCAL_RANK MASTER_ADDR MASTER_PORT RANK TORCHELASTIC_RUN_ID WORLD_SIZE
+                    gpus: 1, launcher: ranks | $SHOW | LOCAL_RANK MASTER_ADDR MASTER_PORT RANK TORCHELASTIC_RUN_ID WORLD_SIZE
+                    gpus: 2, launcher: batch | srun $SHOW | ''
+                    gpus: 2, launcher: batch | MASTER_PORT=29500 srun $SHOW | MASTER_ADDR MASTER_PORT
+                    gpus: 2, launcher: batch | srun -n2 $SHOW | LOCAL_RANK MASTER_ADDR MASTER_PORT RANK WORLD_SIZE
+                    """)
+    void aLoneProcessIsNoRankUnlessItsJobNamesALauncher(String keys, String run, String expected)
+            throws Exception {
+        Path show =
+                Files.writeString(
+                        folder.resolve("show"),
+                        "env | grep -oE '^((LOCAL_)?RANK|WORLD_SIZE|MASTER_[A-Z]*|TORCHELASTIC_RUN_ID)=' | tr -d = || true");
+        Path job =
+                Files.writeString(
+                        folder.resolve("lone.yaml"),
+                        "{%s, retries: 0, run: '%s'}"
+                                .formatted(keys, run.replace("$SHOW", "sh " + show)));
+
+        Shell.Ran ran = shell().run("submit", job.toString(), "--follow");
+
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(
+                        ran.out()
+                                .lines()
+                                .filter(line -> line.matches("[A-Z_]+"))
+                                .distinct()
+                                .sorted()
+                                .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
     }
 
     @Test

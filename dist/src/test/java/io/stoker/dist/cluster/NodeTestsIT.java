@@ -155,7 +155,15 @@ class NodeTestsIT {
         startAgent("n1");
         startAgent("n2");
         awaitOutput("(?s)passed.*passed", "node", "test");
-        for (String name : List.of("isolation", "nccl-one-node", "nccl-two-nodes", "killed-rank")) {
+        for (String name :
+                List.of(
+                        "isolation",
+                        "nccl-one-node",
+                        "nccl-two-nodes",
+                        "killed-rank",
+                        "late-worker",
+                        "symmetric-memory",
+                        "ucx")) {
             Path file =
                     Path.of("../examples/cluster-check", name + ".yaml")
                             .toAbsolutePath()

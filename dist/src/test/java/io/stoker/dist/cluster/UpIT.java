@@ -28,7 +28,7 @@ class UpIT {
     void runsRealJobsAndGoesOnAfterKill() throws Exception {
         Files.writeString(
                 folder.resolve("job.yaml"),
-                "name: hello\ngpus: 1\nrun: [sh, -c, 'echo hi from rank $RANK']\n");
+                "name: hello\ngpus: 1\nrun: [sh, -c, 'echo hi from rank $STOKER_RANK']\n");
         try (LiveProcess up =
                 LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "4")) {
             Shell shell = up.shell();

@@ -18,6 +18,12 @@ public final class NodeHardware {
     /// The GPUs of each NUMA node: `0+1/2+3`. Absent where all are on one.
     public static final String GPU_NUMA = "stoker/gpu-numa";
 
+    /// The version of the GPUs' driver, such as `580.65.06`.
+    public static final String DRIVER = "driver";
+
+    /// Its first number, which decides the newest CUDA that runs.
+    public static final String DRIVER_MAJOR = "driver-major";
+
     /// The NVLink domain that the node shares with others: cluster UUID, a dot, and clique.
     public static final String NVLINK_DOMAIN = "stoker/nvlink-domain";
 

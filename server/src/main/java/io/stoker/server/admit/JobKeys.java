@@ -27,6 +27,7 @@ import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.gang.LostAfter;
 import io.stoker.model.gang.MpiJob;
+import io.stoker.model.gang.NamedLauncher;
 import io.stoker.model.gang.OnePerNode;
 import io.stoker.model.gang.WholeNodes;
 import io.stoker.model.gang.WorkerRetries;
@@ -154,7 +155,8 @@ final class JobKeys {
                                     .put("parameters", builtin.parameters()));
         }
         if (!(job.workload() instanceof Workload.Builtin)) {
-            put("launcher", MpiJob.is(job) ? MpiJob.WORD : job.launch().launcher().word())
+            String launcher = MpiJob.is(job) ? MpiJob.WORD : job.launch().launcher().word();
+            put("launcher", NamedLauncher.isIn(job) ? launcher : "")
                     .positive("ranksPerWorker", job.launch().ranksPerWorker());
         }
         var secrets = new TreeMap<String, String>();

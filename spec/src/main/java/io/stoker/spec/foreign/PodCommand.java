@@ -136,6 +136,13 @@ final class PodCommand {
 
     /// Sets `env` and `run`.
     void put(JobDraft job) {
+        // A lone worker gets these variables only under a named launcher.
+        if (!job.has("workers")
+                && !job.has("launcher")
+                && runs()
+                && (inherited.contains("RANK") || script(false).contains("MASTER_ADDR"))) {
+            job.put("launcher", "torchrun");
+        }
         job.putPairs("env", fixed);
         if (exported.isEmpty() && words.stream().noneMatch(word -> word.contains(LATE))) {
             if (runs()) {

@@ -25,7 +25,7 @@ final class SkyPilotTask {
             export SKYPILOT_NUM_GPUS_PER_NODE=$STOKER_GPUS SKYPILOT_USER=$USER
             export SKYPILOT_TASK_ID=$STOKER_JOB_ID SKYPILOT_INTERNAL_JOB_ID=$STOKER_JOB_ID
             export SKYPILOT_CLUSTER_INFO='{"cluster_name": "stoker", "cloud": "Stoker", "region": null, "zone": null}'
-            export SKYPILOT_NODE_IPS=$(echo "$MASTER_ADDR"; sed 's/.*"nodes":.//; s/].*//; s/"//g' "$STOKER_GANG_FILE" | tr , '\\n' | sed 1d)
+            export SKYPILOT_NODE_IPS=$(echo "${MASTER_ADDR:-$PET_MASTER_ADDR}"; sed 's/.*"nodes":.//; s/].*//; s/"//g' "$STOKER_GANG_FILE" | tr , '\\n' | sed 1d)
             """;
 
     private static final String SETUP_VARIABLES =

@@ -49,7 +49,7 @@ final class TorchXApp {
             job.put("retries", Json.of(role.whole("max_retries", 0)));
             job.put(
                     "run",
-                    "export TORCHX_RANK0_HOST=$MASTER_ADDR\n"
+                    "export TORCHX_RANK0_HOST=${MASTER_ADDR:-localhost}\n"
                             + start(role, name, "STOKER_RANK")
                             + "\n");
         } else {

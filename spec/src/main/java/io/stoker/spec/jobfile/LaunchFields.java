@@ -9,6 +9,7 @@ import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.gang.MpiJob;
+import io.stoker.model.gang.NamedLauncher;
 import io.stoker.model.gang.OnePerNode;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.PathFields;
@@ -185,7 +186,13 @@ final class LaunchFields {
                 && fields.text("launcher").orElse("").equalsIgnoreCase(MpiJob.WORD)) {
             return mpi(fields, job, rules);
         }
-        return fields.made("launcher", job, () -> job.withLaunch(rules));
+        return fields.made(
+                "launcher",
+                job,
+                () ->
+                        launcher.isPresent()
+                                ? NamedLauncher.mark(job.withLaunch(rules))
+                                : job.withLaunch(rules));
     }
 
     private static JobSpec mpi(Fields fields, JobSpec job, LaunchRules rules) {

@@ -10,6 +10,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.ListVerb;
+import io.stoker.model.feature.NodeHardware;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -95,6 +96,10 @@ public final class NodeLists {
                                 .from("status.disk.freeMib")
                                 .onlyWide()
                                 .lastInCsv(),
+                        left("DRIVER", NodeLists::driver)
+                                .from("metadata.labels")
+                                .onlyWideUnless(node -> !driver(node).isEmpty())
+                                .lastInCsv(),
                         left("REASON", NodeLists::reason)
                                 .from(
                                         "status.drained",
@@ -108,6 +113,10 @@ public final class NodeLists {
         return !status.drained() && "UP".equals(status.state())
                 ? status.stateReason()
                 : status.drainReason();
+    }
+
+    private static String driver(Node node) {
+        return node.metadata().labels().getOrDefault(NodeHardware.DRIVER, "");
     }
 
     private static String diskFree(Node node) {
