@@ -171,9 +171,10 @@ cards_one_worker() {
   decides "gpus: 2" python NO:1/2x1/starts-ranks
 }
 cards_packed_gang() { decides "workers: 2, gpus: 1" python "MULTI_GPU:2/1x2/joins MULTI_GPU:2/1x2/joins"; }
-cards_step() { decides "gpus: 4, launcher: batch" "srun python" NO:1/4x1/joins; }
+cards_step() { decides "gpus: 4, launcher: batch" "srun python" NO:1/4x1/alone; }
 
 late_worker_example() {
+  ln -sf "$stoker" "$work/bin/stoker"
   cp "$programs"/../../../examples/cluster-check/late[-_]worker.* .
   timeout 150 "$stoker" submit late-worker.yaml -e BACKEND=gloo --wait >"$work/job.out" 2>&1 || fail "the check of a late worker"
 }

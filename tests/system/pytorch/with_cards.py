@@ -25,7 +25,8 @@ def transformers():
 
 
 def lightning():
-    trainer = Trainer(accelerator="cuda", logger=False, enable_checkpointing=False)
+    workers = int(os.environ["STOKER_WORLD_SIZE"])
+    trainer = Trainer(accelerator="cuda", num_nodes=workers, logger=False, enable_checkpointing=False)
     if trainer.world_size == 1:
         return "alone"
     return "joins" if trainer.strategy.cluster_environment.creates_processes_externally else "starts-ranks"
