@@ -150,12 +150,13 @@ def named_model() -> None:
     write("bob.token", as_root("head", "sudo -u stoker stoker token create bob 2>/dev/null"))
     program = 'python3 -m http.server --directory "$STOKER_INPUT_MODEL" --bind "$STOKER_HOST" "$PORT"'
     write("serve.yaml", f"kind: Service\nname: served\ninputs: {{model: ada/model}}\nrun: {program}\n")
-    as_bob = "export STOKER_TOKEN=$(cat bob.token);"
+    as_bob = 'export XDG_CONFIG_HOME="$HOME/bob";'
+    assert "Signed in as bob" in run(f"{as_bob} stoker login {SERVER} --ca ca.pem <bob.token")
     assert "that bob may read" in run(f"{as_bob} stoker submit serve.yaml", fails=True)
     run("stoker result share model --with bob")
     run(f"{as_bob} stoker submit serve.yaml --wait")
-    call = 'curl -fsS --cacert ca.pem -H "Authorization: Bearer $STOKER_TOKEN" https://10.0.0.1:8003/s/served/weights'
-    assert run(f"{as_bob} {call}") == "good\n"
+    call = 'curl -fsS --cacert ca.pem -H "Authorization: Bearer $(cat bob.token)"'
+    assert run(f"{call} https://10.0.0.1:8003/s/served/weights") == "good\n"
 
 
 def main() -> None:
