@@ -64,13 +64,21 @@ public final class EngineGauge {
                         ? List.of()
                         : List.of(
                                 selector.substring(brace + 1, selector.length() - 1).split(", ?"));
-        return page.lines()
-                .filter(line -> line.startsWith(name))
-                .map(line -> SAMPLE.matcher(line).region(name.length(), line.length()))
-                .filter(sample ->
-                        sample.lookingAt() && labels.stream().allMatch(label -> has(sample, label)))
-                .mapToDouble(sample -> Math.clamp(Double.parseDouble(sample.group(2)), 0, MAX_SUM))
-                .reduce(Double::sum);
+        List<Matcher> samples =
+                page.lines()
+                        .filter(line -> line.startsWith(name))
+                        .map(line -> SAMPLE.matcher(line).region(name.length(), line.length()))
+                        .filter(sample ->
+                                sample.lookingAt()
+                                        && labels.stream().allMatch(label -> has(sample, label)))
+                        .toList();
+        // SGLang writes a total with an empty priority, and its parts with theirs.
+        List<Matcher> totals = samples.stream().filter(one -> has(one, "priority=\"\"")).toList();
+        return (totals.isEmpty() ? samples : totals)
+                .stream()
+                        .mapToDouble(sample ->
+                                Math.clamp(Double.parseDouble(sample.group(2)), 0, MAX_SUM))
+                        .reduce(Double::sum);
     }
 
     private static boolean has(Matcher sample, String label) {
