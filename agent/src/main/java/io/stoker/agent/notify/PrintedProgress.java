@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Finds out from what a worker prints how far it is, for programs that report nothing. Looks at
@@ -21,28 +20,11 @@ final class PrintedProgress {
     private static final int MOST_BYTES = 8 << 10;
     private static final long PAUSE_MILLIS = 1_000;
 
-    /// `step 1200/5000`, `iteration 1200/ 5000`, `global_step=1200`, `Step [1200] of 5000`.
-    private static final Pattern STEP =
-            Pattern.compile(
-                    "(?i)(?<![\\w.])(?:global[_ ]?)?(?:step|iteration|iter|it|batch)s?['\"]?[\\s:=#\\[(]{0,9}(\\d{1,15}+)(?![.:]\\d|\\w)\\]?\\s{0,9}(?:(?:/|of)\\s{0,9}(\\d{1,15}+))?");
-
-    /// `24%|##4 | 1200/5000 [01:23<04:10, 14.4it/s]`, as tqdm draws it.
-    private static final Pattern BAR = Pattern.compile("\\| *(\\d{1,15}+)/(\\d{1,15}+) \\[");
-
-    /// `loss=2.31`, `'loss': 2.31`, `lm loss: 2.31E+00`.
-    private static final Pattern NUMBER =
-            Pattern.compile(
-                    "([A-Za-z][\\w./-]{0,60}+)['\"]? ?[=:] ?(-?\\d{1,18}+(?:\\.\\d{1,18}+)?(?:[eE][+-]?\\d{1,3}+)?|nan|-?inf)(?![\\w:/.])");
-
-    /// `14.4it/s`, `812 samples/s`.
-    private static final Pattern RATE =
-            Pattern.compile(
-                    "(\\d{1,15}+(?:\\.\\d{1,9}+)?) ?(samples|tokens|images|steps|it)/s(?:ec)?\\b");
-
     private static final Pattern BREAK = Pattern.compile("[\\r\\n]+");
 
     private final Path log;
     private final String expression;
+    private final UsualProgress usual = new UsualProgress();
     private Optional<BoundedPattern> pattern = Optional.empty();
     private long readTo;
     private long lookedAt;
@@ -74,7 +56,8 @@ final class PrintedProgress {
         }
         List<Said> all = new ArrayList<>();
         for (String line : BREAK.split(newestLines())) {
-            all.addAll(pattern.isEmpty() ? usual(line) : matched(pattern.get().groupsIn(line)));
+            all.addAll(
+                    pattern.isEmpty() ? usual.read(line) : matched(pattern.get().groupsIn(line)));
         }
         return all;
     }
@@ -128,40 +111,6 @@ final class PrintedProgress {
                 number(text).ifPresent(value -> all.add(new Said.Scalar(name, value, step)));
             }
         });
-        return all;
-    }
-
-    /// {@return what a line says in one of the usual ways; numbers count beside a step, or a loss}
-    static List<Said> usual(String line) {
-        String text = line.length() > 2_000 ? line.substring(0, 2_000) : line;
-        Matcher matcher = STEP.matcher(text);
-        boolean found = matcher.find();
-        if (!found) {
-            matcher = BAR.matcher(text);
-            found = matcher.find();
-        }
-        List<Said> all = new ArrayList<>();
-        long step = found ? whole(matcher.group(1)) : -1;
-        if (found) {
-            all.add(new Said.Progress(step, Math.max(0, whole(matcher.group(2)))));
-        } else if (!text.contains("loss")) {
-            return all;
-        }
-        Matcher numbers = NUMBER.matcher(text);
-        while (numbers.find()) {
-            String name = numbers.group(1);
-            if (!STEP.matcher(name + " 1").matches()) {
-                number(numbers.group(2))
-                        .ifPresent(value -> all.add(new Said.Scalar(name, value, step)));
-            }
-        }
-        Matcher rate = RATE.matcher(text);
-        if (rate.find()) {
-            String unit = rate.group(2).equals("it") ? "steps" : rate.group(2);
-            number(rate.group(1))
-                    .ifPresent(
-                            value -> all.add(new Said.Scalar(unit + "_per_second", value, step)));
-        }
         return all;
     }
 
