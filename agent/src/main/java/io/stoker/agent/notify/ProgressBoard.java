@@ -2,6 +2,8 @@ package io.stoker.agent.notify;
 
 import io.stoker.agent.core.WorkerKey;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,8 @@ public final class ProgressBoard {
     ///
     /// @param step the step it is at, -1 when it did not say
     /// @param of steps in all, 0 when it did not say
-    /// @param scalars its numbers that are new
+    /// @param scalars its numbers that are new: of each name the lowest, highest and newest, in the
+    ///   order in which it said them
     public record Newest(WorkerKey key, long step, long of, List<Said.Scalar> scalars) {
         public Newest {
             scalars = List.copyOf(scalars);
@@ -34,7 +37,7 @@ public final class ProgressBoard {
 
     private static final class Values {
         final Map<String, Said.Scalar> scalars = new TreeMap<>();
-        final Map<String, Said.Scalar> news = new TreeMap<>();
+        final Map<String, List<Said.Scalar>> news = new TreeMap<>();
         long step = -1;
         long of;
         boolean fresh;
@@ -64,7 +67,8 @@ public final class ProgressBoard {
     synchronized void add(WorkerKey key, Said.Progress said) {
         Values values = workers.computeIfAbsent(key, _ -> new Values());
         values.step = said.step();
-        values.of = said.of() == 0 ? values.of : said.of();
+        // A total that has been passed was that of something else, such as one epoch.
+        values.of = said.of() == 0 && said.step() <= values.of ? values.of : said.of();
         values.fresh = true;
     }
 
@@ -75,9 +79,22 @@ public final class ProgressBoard {
         Values values = workers.computeIfAbsent(key, _ -> new Values());
         if (values.scalars.size() < MOST_SCALARS || values.scalars.containsKey(said.name())) {
             values.scalars.put(said.name(), said);
-            values.news.put(said.name(), said);
+            values.news.merge(said.name(), List.of(said), ProgressBoard::extremesAndNewest);
             values.fresh = true;
         }
+    }
+
+    /// A spike between two heartbeats belongs in the curve.
+    private static List<Said.Scalar> extremesAndNewest(
+            List<Said.Scalar> earlier, List<Said.Scalar> newest) {
+        List<Said.Scalar> all = new ArrayList<>(earlier);
+        all.addAll(newest);
+        // Of equal values, these find the first, which is the newest.
+        Comparator<Said.Scalar> byValue = Comparator.comparingDouble(Said.Scalar::value);
+        Said.Scalar lowest = Collections.min(all.reversed(), byValue);
+        Said.Scalar highest = Collections.max(all.reversed(), byValue);
+        all.subList(0, earlier.size()).removeIf(one -> !one.equals(lowest) && !one.equals(highest));
+        return all.reversed().stream().distinct().toList().reversed();
     }
 
     /// A worker is gone; what it said last is still handed over.
@@ -99,7 +116,8 @@ public final class ProgressBoard {
         List<Newest> all = new ArrayList<>();
         workers.forEach((key, values) -> {
             if (values.fresh) {
-                List<Said.Scalar> news = List.copyOf(values.news.values());
+                List<Said.Scalar> news =
+                        values.news.values().stream().flatMap(List::stream).toList();
                 all.add(new Newest(key, values.step, values.of, news));
                 values.fresh = false;
                 values.news.clear();
@@ -113,7 +131,7 @@ public final class ProgressBoard {
     public synchronized void repeat() {
         for (Values values : workers.values()) {
             values.fresh = true;
-            values.news.putAll(values.scalars);
+            values.scalars.forEach((name, one) -> values.news.putIfAbsent(name, List.of(one)));
         }
     }
 }

@@ -74,7 +74,7 @@ class VoiceTest {
         assertThat(turn.checkpoints()).extracting(CheckpointReport::step).containsExactly(1L);
         ProgressBoard.Newest newest = board.take().getFirst();
         assertThat(newest.step()).isEqualTo(2);
-        assertThat(newest.scalars()).containsExactly(new Said.Scalar("norm", 0.25, 2));
+        assertThat(newest.scalars()).endsWith(new Said.Scalar("norm", 0.25, 2));
     }
 
     @Test
@@ -255,6 +255,32 @@ class VoiceTest {
                                 WORKER, 2, 0, List.of(new Said.Scalar("loss", 3, 1))));
         assertThat(nothing).isEmpty();
         assertThat(board.take()).isEqualTo(first);
+    }
+
+    @Test
+    void handsOverTheExtremesBetweenTwoHeartbeats() throws IOException {
+        int step = 0;
+        for (int loss : List.of(3, 90, 4, 1, 5, 2)) {
+            say("progress --step %d --loss %d\n".formatted(++step, loss));
+        }
+        voice.listen(NOW);
+
+        assertThat(board.take().getFirst().scalars())
+                .containsExactly(
+                        new Said.Scalar("loss", 90, 2),
+                        new Said.Scalar("loss", 1, 4),
+                        new Said.Scalar("loss", 2, 6));
+    }
+
+    @Test
+    void keepsATotalUntilTheStepsPassIt() throws IOException {
+        say("progress --step 1 --of 4\nprogress --step 4\n");
+        voice.listen(NOW);
+        assertThat(board.take().getFirst().of()).isEqualTo(4);
+
+        say("progress --step 5\n");
+        voice.listen(NOW);
+        assertThat(board.take().getFirst().of()).isZero();
     }
 
     @Test

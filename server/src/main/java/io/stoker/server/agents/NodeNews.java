@@ -18,6 +18,7 @@ import io.stoker.server.view.StepTimes;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
 import io.stoker.server.view.WorkerUse;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +76,9 @@ final class NodeNews {
             }
         }
         for (WorkerProgress progress : message.getProgressList()) {
-            JobProgress.Words words = words(progress);
-            shell.viewStore().progress(shell.now(), words);
+            List<JobProgress.Words> all = words(progress);
+            all.forEach(one -> shell.viewStore().progress(shell.now(), one));
+            JobProgress.Words words = all.getLast();
             JobProgress.StepValue time = words.scalars().get(StepTimes.NAME);
             if (time != null) {
                 shell.tell(
@@ -176,13 +178,24 @@ final class NodeNews {
                 .orElse(-1.0);
     }
 
-    private static JobProgress.Words words(WorkerProgress m) {
-        Map<String, JobProgress.StepValue> scalars = new LinkedHashMap<>();
+    /// {@return the earlier values of names that are repeated, and then the newest of everything}
+    static List<JobProgress.Words> words(WorkerProgress m) {
+        List<JobProgress.Words> all = new ArrayList<>();
+        Map<String, JobProgress.StepValue> newest = new LinkedHashMap<>();
         for (WorkerProgress.Scalar one : m.getScalarsList()) {
-            scalars.put(one.getName(), new JobProgress.StepValue(one.getStep(), one.getValue()));
+            var value = new JobProgress.StepValue(one.getStep(), one.getValue());
+            if (newest.put(one.getName(), value) instanceof JobProgress.StepValue earlier) {
+                all.add(words(m, -1, Map.of(one.getName(), earlier)));
+            }
         }
+        all.add(words(m, m.getStep(), newest));
+        return all;
+    }
+
+    private static JobProgress.Words words(
+            WorkerProgress m, long step, Map<String, JobProgress.StepValue> scalars) {
         return new JobProgress.Words(
-                m.getJobId(), m.getEpoch(), m.getRank(), m.getStep(), m.getOf(), scalars);
+                m.getJobId(), m.getEpoch(), m.getRank(), step, m.getOf(), scalars);
     }
 
     private static SilentWorker decode(WorkerSilence one) {

@@ -57,13 +57,13 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
                     newer.epoch,
                     newer.at,
                     newer.step < 0 ? step : newer.step,
-                    newer.of == 0 ? of : newer.of,
+                    newer.of == 0 && newer.step <= of ? of : newer.of,
                     all,
                     stepped ? newer.at : steppedAt);
         }
     }
 
-    /// Numbers over time, oldest first; at most one in `everyMillis`.
+    /// Numbers over time, oldest first. Of each interval of `everyMillis`, only the extremes stay.
     public record Series(long everyMillis, List<Point> points) {
         public Series {
             points = List.copyOf(points);

@@ -17,13 +17,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Progress of jobs over time. Bounded: a series that is full keeps every second point and takes
-/// half as many from then on; the job that was silent longest is forgotten first. Safe for use by
-/// several threads.
+/// Progress of jobs over time. Bounded: a series that is full is thinned, and the job that was
+/// silent longest is forgotten first. Safe for use by several threads.
 final class ProgressHistory {
 
     static final int MOST_POINTS = 600;
-    static final int MOST_SERIES = 32;
+
+    /// The steps, and as many metrics as an agent takes from a worker.
+    static final int MOST_SERIES = 65;
 
     private static final int MOST_WORKERS = 4_096;
     private static final int MOST_JOBS = 2_000;
@@ -33,25 +34,53 @@ final class ProgressHistory {
 
     private static final int MOST_POINTS_IN_ALL = 2_000_000;
 
+    /// One metric over a job's whole run. When it is full, time is divided into intervals, and each
+    /// keeps its lowest value, its highest, and its first that is not finite. The first point and
+    /// the newest always stay.
     private static final class Line {
         final List<Point> points = new ArrayList<>();
         long everyMillis;
 
-        /// {@return by how much the line grew}
+        /// {@return by how many points the curve grew}
         int add(Point point) {
             int before = points.size();
-            if (before > 0 && point.at() - points.getLast().at() < everyMillis) {
-                return 0;
+            if (everyMillis > 0 && before > 0) {
+                thinIntervalBefore(before);
             }
             points.add(point);
-            if (points.size() > MOST_POINTS) {
-                long span = point.at() - points.getFirst().at();
-                everyMillis = Math.max(everyMillis, 2 * span / MOST_POINTS);
-                for (int i = points.size() - 2; i > 0; i -= 2) {
-                    points.remove(i);
+            while (points.size() > MOST_POINTS) {
+                long spanMillis = point.at() - points.getFirst().at();
+                everyMillis = Math.max(2 * everyMillis, 1 + 4 * spanMillis / MOST_POINTS);
+                for (int end = points.size() - 1; end > 1; ) {
+                    end = thinIntervalBefore(end);
                 }
             }
             return points.size() - before;
+        }
+
+        /// {@return the index at which that interval begins}
+        private int thinIntervalBefore(int end) {
+            long number = points.get(end - 1).at() / everyMillis;
+            int begin = end;
+            while (begin > 1 && points.get(begin - 1).at() / everyMillis == number) {
+                begin--;
+            }
+            List<Point> interval = points.subList(begin, end);
+            List<Point> finite =
+                    interval.stream().filter(one -> Double.isFinite(one.value())).toList();
+            List<Point> kept =
+                    Stream.of(
+                                    finite.stream().min(Comparator.comparingDouble(Point::value)),
+                                    finite.stream().max(Comparator.comparingDouble(Point::value)),
+                                    interval.stream()
+                                            .filter(one -> !Double.isFinite(one.value()))
+                                            .findFirst())
+                            .flatMap(Optional::stream)
+                            .toList();
+            List<Point> inOrder = interval.stream().filter(kept::contains).distinct().toList();
+            interval.clear();
+            interval.addAll(inOrder);
+            return begin;
         }
     }
 

@@ -61,6 +61,54 @@ class ProgressHistoryTest {
     }
 
     @Test
+    void aThinnedCurveKeepsItsSpikesItsBestValueAndItsEnd() {
+        Map<Long, Double> rare =
+                Map.of(301L, 90.0, 302L, Double.NaN, 40_001L, 0.001, 77_777L, 50.0, 99_990L, 7.0);
+        for (long step = 0; step < 100_000; step++) {
+            double loss = rare.getOrDefault(step, 2 + Math.sin(step));
+            history.hear(
+                    step * 1_000,
+                    new Words(7, 1, 0, step, 0, Map.of("loss", new StepValue(step, loss))));
+        }
+
+        List<Point> points = series("loss").points();
+        assertThat(points).hasSizeBetween(200, ProgressHistory.MOST_POINTS);
+        assertThat(points)
+                .extracting(Point::step)
+                .isSorted()
+                .containsAll(rare.keySet())
+                .startsWith(0L)
+                .endsWith(99_999L);
+
+        var restarted = new ProgressHistory();
+        restarted.restore(7, history.of(7).orElseThrow());
+        assertThat(restarted.of(7)).isEqualTo(history.of(7));
+    }
+
+    @Test
+    void staysSmallWhenAllIsHeardAtOnce() {
+        for (int step = 0; step < 2_000; step++) {
+            hear(5_000, 1, 0, step);
+        }
+
+        assertThat(series("step").points())
+                .hasSizeLessThan(10)
+                .extracting(Point::step)
+                .startsWith(0L)
+                .endsWith(1_999L);
+    }
+
+    @Test
+    void keepsATotalUntilTheStepsPassIt() {
+        hear(1_000, 1, 0, 3);
+        history.hear(2_000, new Words(7, 1, 0, 100, 0, Map.of()));
+        assertThat(history.workers(7).get(0).of()).isEqualTo(100);
+
+        history.hear(3_000, new Words(7, 1, 0, 101, 0, Map.of()));
+        assertThat(history.workers(7).get(0).of()).isZero();
+    }
+
+    @Test
     void forgetsTheJobThatWasSilentLongest() {
         hear(0, 1, 0, 1);
         for (long job = 100; job < 2_100; job++) {
