@@ -15,9 +15,11 @@ final class PrintedMetrics {
     private static final Pattern NUMBER =
             Pattern.compile(
                     "(?i)(?<name>[a-z][\\w./-]{0,60}+)"
-                            + "(?:['\"]? {0,40}+[=:] {0,40}+(?:['\"]|tensor\\(|np\\.float\\d\\d\\()?"
+                            + "(?:['\"]? {0,40}+[=:] {0,40}+"
+                            + "(?:['\"]|tensor\\(|np\\.float\\d\\d\\()?"
                             + "|(?<=loss)[ │]{1,80}+(?=\\d++\\.\\d))"
-                            + "(?<value>-?\\d{1,18}+(?:\\.\\d{1,24}+)?(?:e[+-]?\\d{1,3}+)?|nan|-?inf)"
+                            + "(?<value>-?\\d{1,18}+(?:\\.\\d{1,24}+)?"
+                            + "(?:e[+-]?\\d{1,3}+)?|nan|-?inf)"
                             + "(?![\\w:/.]|%\\|)");
 
     /// `14.4it/s`, `812 samples/s`.

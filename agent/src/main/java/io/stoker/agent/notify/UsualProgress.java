@@ -2,7 +2,6 @@ package io.stoker.agent.notify;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ final class UsualProgress {
 
     /// `24%|##4 | 1200/5000 [01:23<04:10, 14.4it/s]` of tqdm, or the same of Rich.
     private static final Pattern BAR =
-            Pattern.compile("[|━] *+(?<step>\\d{1,15}+)/(?<of>\\d{1,15}+) (?:\\[|\\d:)");
+            Pattern.compile("[|━] *+(?<step>\\d{1,12}+)/(?<of>\\d{1,12}+) (?:\\[|\\d:)");
 
     /// A bar has no line break, so the program's next message follows it in the same line.
     private static final Pattern END_OF_BAR = Pattern.compile("/\\d++ \\[[^]]*+](?: *+\\e\\[A)?");
@@ -40,6 +39,9 @@ final class UsualProgress {
     /// Bars for work around a training. Those of Hugging Face's Datasets count examples.
     private static final Pattern PREPARATION =
             Pattern.compile("(?i)\\b(?:(?:down|up)?load|sav|writ|fetch|resolv|sanity)| examples/s");
+
+    /// The Trainer's summaries have a runtime, but not always a loss.
+    private static final Pattern METRICS = Pattern.compile("(?i)loss|_runtime'");
 
     /// The last step that counted.
     private Said.Progress last = new Said.Progress(-1, 0);
@@ -73,45 +75,49 @@ final class UsualProgress {
         Matcher bar = BAR.matcher(text);
         boolean hasWords = words.find();
         boolean hasBar = bar.find();
-        String lower = text.toLowerCase(Locale.ROOT);
-        // The Trainer's summaries have a runtime, but not always a loss.
-        boolean hasMetrics = lower.contains("loss") || lower.contains("_runtime'");
+        boolean hasMetrics = METRICS.matcher(text).find();
         if (!hasWords && !hasBar && !hasMetrics) {
             return List.of();
         }
         PrintedMetrics metrics = new PrintedMetrics(text);
         boolean hasLoss = metrics.hasTrainingLoss();
-        // "Total optimization steps = 12" is a setting.
-        hasWords =
-                hasWords && (words.group("plural") == null || words.group("of") != null || hasLoss);
         boolean counts =
-                hasWords
+                hasWords && (hasLoss || !isSetting(words))
                         ? countWords(words, text, hasLoss)
                         : hasBar && countBar(bar, text, part.endsWith(CURSOR_UP), hasLoss);
-        // A full bar may be an evaluation's, unless the Trainer's summary follows it.
-        if (hasLoss && lastBar != null && (!barIsFull || text.contains("train_runtime"))) {
-            trainingCounter = lastBar;
+        if (hasLoss) {
+            takeLastBarAsTraining(text);
         }
         List<Said> all = new ArrayList<>();
         if (counts) {
-            all.add(last);
             stepIsNew = true;
-        }
-        if (counts || hasMetrics && !metrics.isEmpty()) {
-            addMetrics(metrics, hasWords || hasBar, all);
-        }
-        if (counts) {
+            all.add(last);
+            all.addAll(scalars(metrics, true));
             all.addAll(metrics.rate(last.step()));
+        } else if (hasMetrics && !metrics.isEmpty()) {
+            all.addAll(scalars(metrics, hasWords || hasBar));
         }
         return all;
     }
 
-    private void addMetrics(PrintedMetrics metrics, boolean hasCounter, List<Said> all) {
+    /// Such as `Total optimization steps = 12`.
+    private static boolean isSetting(Matcher words) {
+        return words.group("plural") != null && words.group("of") == null;
+    }
+
+    /// A full bar may be an evaluation's, unless the Trainer's summary follows it.
+    private void takeLastBarAsTraining(String text) {
+        if (lastBar != null && (!barIsFull || text.contains("train_runtime"))) {
+            trainingCounter = lastBar;
+        }
+    }
+
+    private List<Said> scalars(PrintedMetrics metrics, boolean hasCounter) {
         // A chart keeps one value of a step, so a counter that has stopped must not lend its step.
         long step = hasCounter || stepIsNew ? last.step() : -1;
         stepIsNew &= hasCounter;
         hasPlainLoss |= metrics.has(SaidLine.LOSS);
-        all.addAll(metrics.scalars(step, !hasPlainLoss));
+        return metrics.scalars(step, !hasPlainLoss);
     }
 
     private boolean countWords(Matcher words, String text, boolean hasLoss) {
