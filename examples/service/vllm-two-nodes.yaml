@@ -4,6 +4,7 @@ name: vllm-two-nodes
 workers: 2
 gpus: 8                  # all of a node
 run: |
+  export VLLM_HOST_IP="$STOKER_HOST"   # otherwise vLLM gives the other node the address of its default route
   if [ "$STOKER_RANK" = 0 ]; then set -- --host "$STOKER_HOST" --port "$PORT"; else set -- --headless; fi
   exec vllm serve Qwen/Qwen3-235B-A22B "$@" --max-num-seqs 64 \
     --tensor-parallel-size 8 --pipeline-parallel-size 2 --distributed-executor-backend mp \

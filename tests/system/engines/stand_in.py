@@ -115,6 +115,8 @@ class Handler(BaseHTTPRequestHandler):
 
 def meet() -> None:
     """The first node serves only after the other has connected. That one never ends by itself."""
+    if os.environ.get("VLLM_HOST_IP") != os.environ["STOKER_HOST"]:
+        sys.exit("vLLM would announce the address of the default route, which the other node may not reach")
     address = (OPTIONS.master_addr, OPTIONS.master_port)
     if not OPTIONS.headless:
         with socket.create_server(address) as server:
