@@ -15,7 +15,7 @@ from typing import Any
 from torch.utils.data import DataLoader, Dataset, IterableDataset
 
 from .. import _random_states
-from . import _lightning_run, _training
+from . import _lightning_run, _metrics, _selection, _training
 from ._carried import Unsaved, load_outside, save_outside, trained_outside
 from ._fingerprints import attributes, plain
 from ._lightning_run import or_else
@@ -62,6 +62,27 @@ def install(lightning: Any) -> None:
 
     lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_from_state, save_and_keep
     lightning.strategies.Strategy.process_dataloader = process_dataloader
+    lightning.Trainer.validate = _with_report(lightning.Trainer.validate, "val_loss")
+    lightning.Trainer.test = _with_report(lightning.Trainer.test, "test_loss")
+
+
+def _with_report(evaluate: Any, loss: str) -> Any:
+    """An evaluation after the training has no callback of Stoker's."""
+
+    @functools.wraps(evaluate)
+    def evaluate_and_report(trainer: Any, *arguments: Any, **options: Any) -> Any:
+        results = evaluate(trainer, *arguments, **options)
+        if _selection.begun and trainer.global_step and trainer.is_global_zero:
+            for logged in results or ():
+                _metrics.report(trainer.global_step, None, _with_loss_as(loss, logged))
+        return results
+
+    return evaluate_and_report
+
+
+def _with_loss_as(loss: str, logged: dict[str, Any]) -> dict[str, Any]:
+    """A module may log its evaluation's loss under the training's name."""
+    return {loss if name == "loss" else name: value for name, value in logged.items()}
 
 
 def _describe(trainer: Any, model: Any, given: dict[str, Any]) -> Description:
@@ -96,6 +117,7 @@ class _Hooks:
         self._own: dict[str, Any] = {}
         self._samplers: list[RepeatableBatches] = []
         self._followed: list[RepeatableBatches] = []
+        self._logged: dict[str, Any] = {}
         self._folder: Path | None = None
         self._unsaved = Unsaved((), bool)
         self._done, self._step, self._in_batch = 0, -1, False
@@ -171,11 +193,30 @@ class _Hooks:
             first, self._step = self._step < 0, trainer.global_step
             training.poll()
             self._unsaved.step()
-            if trainer.local_rank == 0:
-                training.progress(self._step, trainer.max_steps if trainer.max_steps > 0 else None)
+            if training.progress_is_due():
+                self._report(trainer)
             if training.wanted and not first:
                 self._save(trainer)
         self._in_batch = True
+
+    def on_validation_start(self, trainer: Any, pl_module: Any) -> None:
+        if not trainer.sanity_checking:
+            self._report(trainer)
+
+    def on_validation_end(self, trainer: Any, pl_module: Any) -> None:
+        if not trainer.sanity_checking:
+            self._report(trainer, loss="val_loss")
+
+    def on_train_end(self, trainer: Any, pl_module: Any) -> None:
+        self._report(trainer)
+
+    def _report(self, trainer: Any, loss: str = "loss") -> None:
+        """Lightning keeps each value until it is logged again, which makes a new tensor."""
+        earlier, self._logged = self._logged, _lightning_run.logged(trainer) if trainer.is_global_zero else {}
+        new = _with_loss_as(loss, {name: one for name, one in self._logged.items() if one is not earlier.get(name)})
+        if trainer.local_rank == 0:
+            total = _lightning_run.total_steps(trainer)
+            self._training.progress(trainer.global_step, total, new | _metrics.training_loss(new))
 
     def _end_resume(self, trainer: Any) -> None:
         own, self._own = self._own, {}

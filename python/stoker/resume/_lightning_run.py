@@ -135,3 +135,14 @@ def move_paths(checkpoint: dict[str, Any], run: dict[str, Any]) -> None:
                 state.update({name: state[name].replace(old, local(new), 1) for name in _PATHS if state.get(name)})
                 best = state.get("best_k_models", {})
                 state["best_k_models"] = {path.replace(old, local(new), 1): score for path, score in best.items()}
+
+
+def logged(trainer: Any) -> dict[str, Any]:
+    """The public `callback_metrics` may begin a collective, which the other ranks would not join."""
+    return dict(getattr(trainer._logger_connector, "_callback_metrics", {}))
+
+
+def total_steps(trainer: Any) -> int | None:
+    steps = -(-trainer.num_training_batches // trainer.accumulate_grad_batches) * (trainer.max_epochs or 0)
+    limits = [trainer.max_steps, steps if trainer.lightning_module.automatic_optimization else 0]
+    return min((int(limit) for limit in limits if limit > 0), default=None)

@@ -21,7 +21,7 @@ import torch.distributed as dist
 from .. import worker
 from .._errors import StokerError
 from .._ranks import log
-from . import _selection, _states, _trackers
+from . import _metrics, _selection, _states, _trackers
 from ._identity import Record, digest
 from ._protection import Protection
 from ._selection import Description, Selection
@@ -268,10 +268,15 @@ class Training:
         self._steps_per_poll = self._until_poll = -negated
         self._polled_at = now
 
-    def progress(self, step: int, total: int | None, **metrics: float) -> None:
-        if (metrics or time.monotonic() - self._progress_at >= 1) and self._reported is not Protection.SURVIVORS:
-            self._progress_at = time.monotonic()
-            worker.progress(step, total, **metrics)
+    def progress_is_due(self) -> bool:
+        return time.monotonic() - self._progress_at >= 1
+
+    def progress(self, step: int, total: int | None, logged: dict[str, Any]) -> None:
+        self._progress_at = time.monotonic()
+        if self._reported is not Protection.SURVIVORS:
+            _metrics.report(step, total, logged)
+        elif others := {name: value for name, value in logged.items() if name != "loss"}:
+            _metrics.report(step, total, others)  # `stoker.warm` reports the steps and the loss.
 
     def new_folder(self, step: int) -> Path:
         """Returns the same name in every rank, once all have come here."""

@@ -14,7 +14,7 @@ from transformers.trainer_callback import EarlyStoppingCallback, TrainerCallback
 from transformers.training_args import TrainingArguments
 
 from .. import _random_states
-from . import _trackers, _training
+from . import _metrics, _selection, _trackers, _training
 from ._carried import Carried, Unsaved, load_outside, save_outside, trained_outside
 from ._fingerprints import attributes, plain
 from ._loaders import RepeatableReads
@@ -31,7 +31,7 @@ _RATES = ("train_samples_per_second", "train_steps_per_second")
 
 
 def install(module: Any) -> None:
-    original = module.Trainer.train
+    original, log = module.Trainer.train, module.Trainer.log
     # With several ranks on CPUs, the Trainer loads its optimizer to "cpu:0", which PyTorch does not know.
     torch.serialization.register_package(97, lambda _: None, lambda data, to: data if to.startswith("cpu:") else None)
 
@@ -48,7 +48,14 @@ def install(module: Any) -> None:
         finally:
             callback.remove()
 
-    module.Trainer.train = train
+    @functools.wraps(log)
+    def log_and_report(trainer: Any, logs: dict[str, Any], *arguments: Any, **options: Any) -> None:
+        """An evaluation after the training has no callback of Stoker's."""
+        log(trainer, logs, *arguments, **options)
+        if _selection.begun and not _training.current and trainer.state.global_step and trainer.is_world_process_zero():
+            _metrics.report(trainer.state.global_step, trainer.state.max_steps, logs)
+
+    module.Trainer.train, module.Trainer.log = train, log_and_report
     if hasattr(TrainingArguments, "overwrite_output_dir"):
         _accept_own_folder(TrainingArguments)
     if hasattr(module, "skip_first_batches"):
@@ -224,8 +231,8 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
 
     def on_step_end(self, args: Any, state: Any, control: Any, **_: Any) -> None:
         self._unsaved.step()
-        if state.is_local_process_zero:
-            self._training.progress(state.global_step, state.max_steps)
+        if state.is_local_process_zero and self._training.progress_is_due():
+            self._training.progress(state.global_step, state.max_steps, {})
         self._request(args, state, control)
 
     def on_epoch_end(self, args: Any, state: Any, control: Any, **_: Any) -> None:
@@ -329,13 +336,16 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         return extras | {"losses": losses, "outside": save_outside(self._outside())}
 
     def on_log(self, args: Any, state: Any, control: Any, logs: Any = None, **_: Any) -> None:
-        if "loss" in (logs or {}) and state.is_world_process_zero:
-            self._training.progress(state.global_step, state.max_steps, loss=float(logs["loss"]))
         if (logs or {}).get("train_runtime") and self._training.earlier_seconds:
             part = logs["train_runtime"] / (logs["train_runtime"] + self._training.earlier_seconds)
             rates = {name: round(logs[name] * part, 3) for name in _RATES if name in logs}
             for record in (logs, *state.log_history[-1:]):
                 record.update(rates, train_runtime=round(record["train_runtime"] / part, 4))
+        if logs and state.is_world_process_zero:
+            # `train_loss` is the mean of all steps, so it stands in only for a loss that was never logged.
+            mean = "train_loss" in logs and not any("loss" in one for one in state.log_history)
+            loss = _metrics.training_loss(logs) if mean else {}
+            self._training.progress(state.global_step, state.max_steps, logs | loss)
 
 
 def _has_state(callback: Any) -> bool:

@@ -19,6 +19,8 @@ from torch.utils.data import DataLoader, IterableDataset, RandomSampler
 from .._ranks import log
 from .._replicas import load_optimizer
 from ..resume._carried import load_outside, trained_outside
+from ..resume._lightning_run import logged, total_steps
+from ..resume._metrics import training_loss
 from ._hooks import missing
 from ._marks import Marks
 from ._model import copy_containers, numbers
@@ -212,18 +214,10 @@ class _Adapter:
             loop["outputs"] = {name: value for name, value in lists.items() if value and _is_output(value)}
             return {"checkpoint": checkpoint, "loop": loop | {"saves": (dict(self._saves), self._unfinished[:])}}
 
-        self._marks.mark(step, whole, self._total(), self._metrics, shared)
-
-    def _total(self) -> int | None:
-        trainer = self._trainer
-        steps = -(-trainer.num_training_batches // trainer.accumulate_grad_batches) * trainer.max_epochs
-        limits = [trainer.max_steps, steps if trainer.lightning_module.automatic_optimization else 0]
-        return min((int(limit) for limit in limits if limit > 0), default=None)
+        self._marks.mark(step, whole, total_steps(trainer), self._metrics, shared)
 
     def _metrics(self) -> dict[str, float]:
-        logged = self._trainer._logger_connector._callback_metrics
-        name = next((name for name in ("loss", "train_loss", "train/loss") if name in logged), None)
-        return {"loss": float(logged[name])} if name else {}
+        return {name: float(one) for name, one in training_loss(logged(self._trainer)).items()}
 
     def _resume_start(self, *_: Any, **__: Any) -> None:
         trainer, checkpoint = self._trainer, self._saved["checkpoint"]

@@ -4,11 +4,14 @@ The training's loss is 12 at the first step and 1 at the last. The validation's 
 """
 
 import os
+import sys
 import time
 
 import lightning
 import torch
 from torch.utils.data import DataLoader
+
+VALIDATION_LOSS = sys.argv[1] if sys.argv[1:] else "val_loss"
 
 
 class Model(lightning.LightningModule):
@@ -26,7 +29,7 @@ class Model(lightning.LightningModule):
         return loss
 
     def validation_step(self, batch: torch.Tensor) -> None:
-        self.log("val_loss", self(batch) + 113 - self.global_step, prog_bar=True)
+        self.log(VALIDATION_LOSS, self(batch) + 113 - self.global_step, prog_bar=True)
         self.log("val/top 1", 0.5)
 
     def test_step(self, batch: torch.Tensor) -> None:

@@ -27,7 +27,7 @@ public final class PythonPackage {
                     _inference _inference_calls _inference_files _map _structure _transport _upload torch worker
                     _imports _listener _proxy _random_states resume/__init__ resume/_carried resume/_lightning resume/_lightning_run
                     resume/_trackers resume/_caller resume/_fingerprints resume/_identity resume/_selection
-                    resume/_loaders resume/_protection resume/_states resume/_training resume/_transformers
+                    resume/_loaders resume/_metrics resume/_protection resume/_states resume/_training resume/_transformers
                     warm/_hooks warm/_checkpoints warm/_child warm/_generators warm/_lightning warm/_link
                     warm/_marks warm/_meeting warm/_messages warm/_model warm/_rank warm/_rounds warm/_script warm/_store
                     warm/_supervisor warm/_transformers warm/__main__ warm/__init__ __init__
