@@ -88,7 +88,7 @@ class ContainerTest {
                 0,
                 inside(
                                 """
-                                cat /which; echo $RANK of $WORLD_SIZE
+                                cat /which; echo $STOKER_RANK of $STOKER_WORLD_SIZE
                                 echo mine > /which && cat /which
                                 echo saved > $STOKER_CHECKPOINT_DIR/step && echo result > $STOKER_OUTPUT_DIR/all
                                 echo here > file && ls

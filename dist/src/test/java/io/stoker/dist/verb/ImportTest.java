@@ -339,7 +339,7 @@ class ImportTest {
                 memory: "1024MiB"
                 retries: 2
                 run: |
-                  export TORCHX_RANK0_HOST=$MASTER_ADDR
+                  export TORCHX_RANK0_HOST=${MASTER_ADDR:-localhost}
                   exec env LOGLEVEL=WARNING bash -c 'torchrun --rdzv_endpoint ${TORCHX_RANK0_HOST:=localhost}:0 --rdzv_id '\\''train'\\'' --nnodes 2 train.py'
                 """);
     }
