@@ -74,14 +74,14 @@ public final class ReplicaProbes implements AutoCloseable {
                     .write(directory);
         }
         return order.spec().workload() instanceof Workload.Exec
-                ? program.stream()
-                        .map(word ->
-                                word.replaceAll("\\$PORT\\b|\\$\\{PORT}", port)
-                                        .replaceAll(
-                                                "\\$STOKER_HOST\\b|\\$\\{STOKER_HOST}",
-                                                Matcher.quoteReplacement(host)))
-                        .toList()
+                ? program.stream().map(word -> withEndpoint(word, host, port)).toList()
                 : program;
+    }
+
+    /// {@return a word of a replica's `run` list, with `$STOKER_HOST` and `$PORT` replaced}
+    public static String withEndpoint(String word, String host, String port) {
+        return word.replaceAll("\\$PORT\\b|\\$\\{PORT}", port)
+                .replaceAll("\\$STOKER_HOST\\b|\\$\\{STOKER_HOST}", Matcher.quoteReplacement(host));
     }
 
     /// Begins to probe a worker that was started or adopted, if it is a replica.

@@ -2,6 +2,7 @@ package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Call;
@@ -234,8 +235,8 @@ final class PodManifest {
                             withAddress(
                                     readiness.isEmpty() || !text.isEmpty()
                                             ? word
-                                            : word.replace("${PORT}", "" + OwnJobs.PORT)
-                                                    .replace("$PORT", "" + OwnJobs.PORT)));
+                                            : ReplicaProbes.withEndpoint(
+                                                    word, ADDRESS, "" + OwnJobs.PORT)));
         }
         // Of two variables with one name the later counts, so the template gives defaults.
         ArrayNode env = container.withArrayProperty("env");

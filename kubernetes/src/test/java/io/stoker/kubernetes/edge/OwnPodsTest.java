@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.control.Outcome;
 import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
@@ -81,6 +82,30 @@ class OwnPodsTest {
         assertThat(cluster.created)
                 .map(pod -> pod.at("/metadata/namespace").asText() + pod.findPath("rdma/hca"))
                 .containsExactly("team16", "team8", "jobs");
+    }
+
+    @Test
+    void aReplicasListGetsItsAddressAndPortAsUnderAnAgent() {
+        cluster.node("a", GPUS);
+        template("*", "team", "");
+        JobSpec plain = JobSpec.named("chat");
+        List<String> run = List.of("serve", "$STOKER_HOST", "--at=${STOKER_HOST}:$PORT", "$PORTAL");
+        JobSpec job =
+                plain.toBuilder()
+                        .workload(new Workload.Exec(run))
+                        .launch(plain.launch().withImage("image"))
+                        .build();
+        cluster.ask(at ->
+                new ServiceCommand.PutService(at, ServiceSpec.of(job), "ada", Optional.empty()));
+        cluster.settle();
+
+        assertThat(cluster.created.getFirst().at("/spec/containers/0/command"))
+                .map(JsonNode::asText)
+                .containsExactly(
+                        "serve",
+                        "$(STOKER_POD_IP)",
+                        "--at=$(STOKER_POD_IP):" + OwnJobs.PORT,
+                        "$$PORTAL");
     }
 
     @Test
