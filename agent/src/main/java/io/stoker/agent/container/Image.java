@@ -1,6 +1,7 @@
 package io.stoker.agent.container;
 
 import io.stoker.model.edge.ProcessTimeout;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A root file system that containers start from. It is never changed: what a container writes goes
 /// into a layer of its own.
@@ -19,6 +22,9 @@ import java.util.TreeMap;
 /// @param environment variables that it brings
 public record Image(Path root, SortedMap<String, String> environment) {
     private static final long PATIENCE_SECONDS = 30;
+    private static final int MAX_ENVIRONMENT_BYTES = 1 << 20;
+    private static final Pattern VARIABLE =
+            Pattern.compile("(?:export )?([A-Za-z_]\\w*)=([\"']?)([^\\x00]*)\\2");
 
     /// This node does not have the image; the message names the places where it was looked for.
     public static final class Missing extends Exception {
@@ -101,8 +107,23 @@ public record Image(Path root, SortedMap<String, String> environment) {
         return Files.exists(root.resolve("bin/sh"), LinkOption.NOFOLLOW_LINKS);
     }
 
+    /// A folder has its variables in `/etc/environment`, where enroot and steps keep them too.
     private static Image plain(Path root) {
-        return new Image(root, new TreeMap<>());
+        SortedMap<String, String> environment = new TreeMap<>();
+        try {
+            Path file = root.resolve("etc/environment").toRealPath();
+            // A link must not make the agent read a file of the node.
+            if (file.startsWith(root.toRealPath())) {
+                SmallFile.regularText(file, MAX_ENVIRONMENT_BYTES)
+                        .lines()
+                        .map(VARIABLE::matcher)
+                        .filter(Matcher::matches)
+                        .forEach(line -> environment.put(line.group(1), line.group(3)));
+            }
+        } catch (IOException none) {
+            // It brings no variables.
+        }
+        return new Image(root, environment);
     }
 
     record Said(int code, String text) {}
