@@ -76,7 +76,9 @@ cp "$(command -v busybox)" image/bin/busybox
 for name in sh cat id dd tail; do ln -s busybox "image/bin/$name"; done
 echo inside >image/marker
 PATH=/opt/apptainer/bin:$PATH apptainer -q build small.sif image
-look='cat /marker; id -u; cat /proc/self/cgroup'
+# shellcheck disable=SC2016 # The container's shell expands these.
+look='for f in $TMPDIR $STOKER_CHECKPOINT_DIR $STOKER_OUTPUT_DIR; do echo >$f/made || exit; done
+  cat $STOKER_GANG_FILE ${PYTHONPATH##*:}/stoker.py >/dev/null && cat /marker; id -u; cat /proc/self/cgroup'
 for place in job step; do
   if [[ $place = job ]]; then
     ada run --memory 300Mi --workdir . --env PATH=/opt/apptainer/bin:/usr/bin -- apptainer -q exec small.sif sh -c "$look" >seen || true
@@ -85,7 +87,7 @@ for place in job step; do
     cp step.out seen
   fi
   if ! grep -qx inside seen || ! grep -qx "$(id -u ada)" seen || ! grep -qE '/[0-9]+\.[0-9]+\.0$' seen; then
-    fail "$place: expected the image, the user and the worker's control groups, found: $(cat seen)"
+    fail "$place: expected the job's folders, the image, the user and the worker's control groups, found: $(cat seen)"
   fi
 done
 ada run --memory 300Mi --retries 0 --workdir . --env PATH=/opt/apptainer/bin:/usr/bin -- \

@@ -326,7 +326,7 @@ class AgentProcessTest {
     @Test
     void givesAWorkerItsWholeEnvironment() {
         JobSpec spec =
-                exec("env")
+                exec("env", "-u", "APPTAINER_MOUNT") // Its value has several lines.
                         .withWorkers(3)
                         .withEnvironment(new TreeMap<>(java.util.Map.of("COLOUR", "blue")));
         controller.start(

@@ -2,6 +2,7 @@ package io.stoker.agent.slurm;
 
 import com.google.protobuf.ByteString;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.ApptainerMounts;
 import io.stoker.agent.launch.BatchScript;
 import io.stoker.agent.launch.RankStarter.Lines;
 import io.stoker.agent.process.StepProcesses;
@@ -143,6 +144,7 @@ final class StepHost {
                         own,
                         taken.isEmpty() ? Optional.empty() : Optional.of(taken),
                         tools.toString());
+        ApptainerMounts.addToStep(variables, own);
         Path log = processes.log(key).orElseThrow();
         Path folder = processes.folder(key, step).orElseThrow();
         boolean relayed = order.getRelayed();

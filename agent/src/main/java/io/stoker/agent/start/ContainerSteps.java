@@ -3,6 +3,7 @@ package io.stoker.agent.start;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.RootlessContainer;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.ApptainerMounts;
 import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.BatchContainers.Wrappers;
@@ -14,6 +15,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.feature.JobFeature;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +53,25 @@ final class ContainerSteps {
             if (!name.isEmpty()) {
                 launch.waitsFor(name, UserSteps.LOOKUP_MILLIS);
                 launch.image = Optional.of(containers.image(launch.order, launch.user.isPresent()));
+            }
+        }
+    }
+
+    /// Any program may call Apptainer, unless it is in a container already.
+    record Apptainer(Path tools) implements LaunchStep {
+        @Override
+        public String name() {
+            return "its variables";
+        }
+
+        @Override
+        public void setUp(Launch launch) {
+            if (launch.image.isEmpty()) {
+                List<Path> folders = new ArrayList<>(launch.caches);
+                folders.add(tools);
+                // A job may have thousands of inputs, in few folders.
+                launch.inputs.forEach(input -> folders.add(input.resolveSibling("")));
+                ApptainerMounts.addTo(launch.variables, launch.directory.path(), folders);
             }
         }
     }

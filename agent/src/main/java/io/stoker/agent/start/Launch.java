@@ -45,6 +45,9 @@ final class Launch {
     Path checkpoints;
     List<Path> inputs = List.of();
 
+    /// The folders of its `setup` and its downloads.
+    List<Path> caches = List.of();
+
     /// Where the program starts.
     Path work;
 

@@ -80,6 +80,7 @@ public final class Launcher {
                 new ProgramSteps.Scripts(node.enclosure()),
                 new ProgramSteps.Setup(node),
                 new VariablePrefixes(),
+                new ContainerSteps.Apptainer(node.directories().tools()),
                 new ContainerSteps.ScriptContainer(node.batchContainers()),
                 new UserSteps.PrivateTemporary(node.enclosure()),
                 new ProgramSteps.Executable(node.directories()),

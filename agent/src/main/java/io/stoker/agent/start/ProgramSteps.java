@@ -133,6 +133,7 @@ final class ProgramSteps {
                     node.setups().openDownloads(launch.job(), launch.directory, launch.variables);
             Optional<Path> entry =
                     SetupCommand.of(launch.job()).isEmpty() ? Optional.empty() : open(launch);
+            launch.caches = Stream.concat(downloads.stream(), entry.stream()).toList();
             if (launch.user.isEmpty()) {
                 return;
             }
