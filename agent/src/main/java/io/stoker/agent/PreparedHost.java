@@ -64,7 +64,11 @@ record PreparedHost(
                         cgroups,
                         directory.path().resolve("workers"),
                         mps(config, directory, ofOperator, users),
-                        new NodeMounts(setup.mounts(), ofOperator, Path.of("/etc/nccl.conf")));
+                        new NodeMounts(
+                                setup.mounts(),
+                                ofOperator,
+                                setup.variables(),
+                                Path.of("/etc/nccl.conf")));
         var location =
                 new AtomicReference<>(
                         new WorkerEnvironment.Location(config.block(), config.rack()));

@@ -44,6 +44,7 @@ class ContainerStepsIT {
             echo image > which; echo hidden > private; chmod 600 private
             touch setuid; chmod 4755 setuid; mknod -m 666 device c 1 5; ln -s /work link
             printf 'A=image\\nB="an image"\\nSLURM_PROCID=9\\n' > etc/environment
+            printf 'CUDA_HOME=/image\\nLD_LIBRARY_PATH=/image/lib\\n' >> etc/environment
             printf 'cd "/work" && unset OLDPWD || exit 1\\necho banner; export C=entry; exec "$@"\\n' > etc/rc
             mksquashfs . $top/own/a.sqsh; cd $top; cp own/a.sqsh closed/open
             mkdir big; truncate -s 20M big/file; mksquashfs big own/big.sqsh
@@ -79,7 +80,7 @@ class ContainerStepsIT {
                         AgentConfig.of("localhost", top.resolve("agent"))
                                 .withVirtualGpus(2)
                                 .withConfinement(Confinement.asUser("nobody"))
-                                .withHost(HostSetup.DEFAULT.withImageLimits(0, 10)),
+                                .withHost(ContainerTest.SITE.withImageLimits(0, 10)),
                         channel);
         controller.awaitRegistration(registration);
     }
@@ -163,6 +164,20 @@ class ContainerStepsIT {
 
         assertThat(log.lines()).containsExactly("changed", "entry image", "changed");
         assertThat(FileTree.bytes(top.resolve("agent/image-cache"))).isLessThan(10 << 20);
+    }
+
+    @Test
+    void theSitesVariablesReachAStep() {
+        String look = "'echo $CUDA_HOME $LD_LIBRARY_PATH ${PATH##*:}'";
+
+        assertThat(run("srun --container-image=a.sqsh sh -c " + look))
+                .isEqualTo("/site /image/lib:/site/lib /site/bin\n");
+    }
+
+    @Test
+    void aStepTellsApptainerItsFolders() {
+        assertThat(run("srun --export=NONE sh -c 'echo \"$APPTAINER_MOUNT\"'"))
+                .contains("dst=" + top + "/agent/checkpoints/" + job + ",");
     }
 
     @Test

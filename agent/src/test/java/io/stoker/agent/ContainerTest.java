@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +32,18 @@ class ContainerTest {
     private static final String SECONDS = Long.toString(100_000 + ProcessHandle.current().pid());
 
     private static final Path BUSYBOX = Path.of("/usr/bin/busybox");
+
+    static final HostSetup SITE =
+            HostSetupBuilder.builder(HostSetup.DEFAULT)
+                    .variables(
+                            Map.of(
+                                    "CUDA_HOME",
+                                    "/site",
+                                    "LD_LIBRARY_PATH",
+                                    "/site/lib",
+                                    "PATH",
+                                    "/usr/bin:/bin:/site/bin"))
+                    .build();
 
     @TempDir Path directory;
 
@@ -61,6 +74,7 @@ class ContainerTest {
                 Agent.start(
                         AgentConfig.of("node-1", directory.resolve("agent"))
                                 .withVirtualGpus(4)
+                                .withHost(SITE)
                                 .withConfinement(
                                         Confinement.withImages(directory.resolve("images"))),
                         channel);
@@ -115,6 +129,18 @@ class ContainerTest {
         try (Stream<Path> files = Files.list(directory.resolve("images/small"))) {
             assertThat(files).hasSize(2);
         }
+    }
+
+    @Test
+    void hasTheVariablesOfItsImageAndOfTheSite() throws IOException {
+        Files.writeString(
+                Files.createDirectory(directory.resolve("images/small/etc")).resolve("environment"),
+                "A=image\nCUDA_HOME=/image\nLD_LIBRARY_PATH=/image/lib\nPATH=/bin\n");
+        controller.start(1, 1, 0, inside("echo $A $CUDA_HOME $LD_LIBRARY_PATH ${PATH#*:}"));
+
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isZero();
+        assertThat(controller.log(1, 1, 0))
+                .isEqualTo("image /site /image/lib:/site/lib /bin:/usr/bin:/bin:/site/bin\n");
     }
 
     @Test

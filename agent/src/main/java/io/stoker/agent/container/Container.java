@@ -48,6 +48,7 @@ public record Container(Path folder, String name) {
     /// @param directory where it starts
     /// @param mounts in this order, with those of `edits`
     /// @param edits the node's devices, with what their drivers need
+    /// @param driver installs the libraries that `mounts` leaves out
     /// @param group its control group, from the top of the tree; empty for one inside that of who
     ///   starts it
     /// @param uid the user it runs as, by number
@@ -60,6 +61,7 @@ public record Container(Path folder, String name) {
             Path directory,
             List<Mount> mounts,
             ContainerEdits edits,
+            DriverScript driver,
             String group,
             int uid,
             int gid,
@@ -119,6 +121,7 @@ public record Container(Path folder, String name) {
                         "stoker-container",
                         folder.toString(),
                         image.root().toString()));
+        command.addAll(inside.driver().beforeEngine(folder.resolve("root")));
         command.addAll(engine(engine));
         if (engine.program().orElseThrow().endsWith("runc")) {
             // Its warnings are not the job's output. A fatal error still goes to standard error.

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 /// @param scripts where [#SCRIPTS] are installed
 /// @param plan the agent's folder of the step or worker, with the files `container.*`
 public record RootlessContainer(Path scripts, Path plan) {
+    /// In the order of their installation: the last one reads the others.
     public static final List<String> SCRIPTS =
-            List.of("rootless.sh", "images.sh", "mounts.sh", "export.sh");
+            List.of("images.sh", "mounts.sh", "driver.sh", "export.sh", "rootless.sh");
 
     private static final String EXPORT =
             """

@@ -4,6 +4,7 @@ import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.DeviceLists;
 import io.stoker.agent.container.Container;
 import io.stoker.agent.container.ContainerEdits;
+import io.stoker.agent.container.DriverScript;
 import io.stoker.agent.gpu.GpuDevice.Vendor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
 public final class ContainerDevices {
     /// Not below `/tmp`, which belongs to the job's user.
     private static final Path MPS_INSIDE = Path.of("/run/nvidia-mps");
+
+    /// The types of cards for consumers, such as `RTX4090` but not `RTX4000`.
+    private static final String GEFORCE = "(?i)(GTX|TITAN|RTX\\d0[5-9]0).*";
 
     private ContainerDevices() {}
 
@@ -32,6 +36,18 @@ public final class ContainerDevices {
         });
         files.devices("dev/infiniband", "{uverbs*,rdma_cm}", false).forEach(edits::add);
         return edits;
+    }
+
+    /// {@return what installs the libraries among a worker's `edits`}
+    public static DriverScript driver(WorkerGpus worker, ContainerEdits edits) {
+        return driver(worker.gpus, edits);
+    }
+
+    /// On cards for consumers, CUDA refuses a library that is newer than the kernel module.
+    static DriverScript driver(GpuFiles gpus, ContainerEdits edits) {
+        return new DriverScript(
+                edits.mounts(),
+                gpus.real().stream().noneMatch(gpu -> gpu.spec().type().matches(GEFORCE)));
     }
 
     private static ContainerEdits ownGpus(WorkerGpus worker) throws IOException {

@@ -1,5 +1,7 @@
 package io.stoker.agent.device;
 
+import static io.stoker.agent.container.DriverScript.LIBRARIES;
+
 import io.stoker.agent.container.Container;
 import io.stoker.agent.container.ContainerEdits;
 import io.stoker.agent.gpu.UnifiedMemory;
@@ -11,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,10 +24,7 @@ import org.slf4j.LoggerFactory;
 /// @param root holds the machine's `dev` and `proc`; other folders that it lacks are the agent's
 ///   own
 public record DriverFiles(Path root) {
-    /// Where images made for GPUs look for the driver's libraries.
-    public static final Path LIBRARIES = Path.of("/usr/local/nvidia/lib64");
-
-    /// Where they look for its programs.
+    /// Where images made for GPUs look for the driver's programs.
     public static final Path PROGRAMS = Path.of("/usr/local/nvidia/bin");
 
     private static final Logger LOG = LoggerFactory.getLogger(DriverFiles.class);
@@ -36,6 +37,17 @@ public record DriverFiles(Path root) {
     private static final String LIBRARY_NAMES =
             "lib{cuda,cudadebugger,nvcuvid,nvoptix,nvidia-*,*_nvidia}.so*";
     private static final String PROGRAM_NAMES = "nvidia-{smi,debugdump,cuda-mps-control,imex-ctl}";
+
+    /// Through the files in these folders, EGL and Vulkan find the driver.
+    private static final List<String> VENDOR_FOLDERS =
+            List.of(
+                    "glvnd/egl_vendor.d",
+                    "egl/egl_external_platform.d",
+                    "vulkan/icd.d",
+                    "vulkan/implicit_layer.d");
+
+    private static final Pattern LIBRARY_PATH =
+            Pattern.compile("\"library_path\"\\s*:\\s*\"(/usr/lib64/([\\w.-]+))\"");
 
     /// Adds what all GPUs share.
     void addTo(ContainerEdits edits) throws IOException {
@@ -58,9 +70,25 @@ public record DriverFiles(Path root) {
         }
         list("usr/share/nvidia", "nvoptix.bin").forEach(file -> files.put(inside(file), file));
         list("etc/OpenCL/vendors", "nvidia.icd").forEach(file -> files.put(inside(file), file));
+        for (String folder : VENDOR_FOLDERS) {
+            addVendorFiles("usr/share/" + folder, files);
+            addVendorFiles("etc/" + folder, files);
+        }
         for (Map.Entry<Path, Path> file : files.entrySet()) {
             edits.mounts()
                     .add(new Container.Mount(file.getValue().toRealPath(), file.getKey(), false));
+        }
+    }
+
+    private void addVendorFiles(String folder, Map<Path, Path> files) {
+        for (Path file : list(folder, "*nvidia*.json")) {
+            files.put(inside(file), file);
+            // The files of RPM packages name their library by its path on the node.
+            Matcher named = LIBRARY_PATH.matcher(KernelFiles.text(file));
+            if (named.find()
+                    && files.get(LIBRARIES.resolve(named.group(2))) instanceof Path library) {
+                files.put(Path.of(named.group(1)), library);
+            }
         }
     }
 

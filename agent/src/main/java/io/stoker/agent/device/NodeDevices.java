@@ -3,7 +3,6 @@ package io.stoker.agent.device;
 import io.stoker.agent.account.Account;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.cgroup.Isolation.Held;
-import io.stoker.agent.container.Container;
 import io.stoker.agent.container.ContainerEdits;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.device.WorkerGpus.Scope;
@@ -343,13 +342,20 @@ public final class NodeDevices {
         return new Status(devices, noMps.isEmpty(), problems);
     }
 
-    /// {@return the driver's files for a container that sees the node's `/dev`}
-    public List<Container.Mount> driverMounts() throws IOException {
-        ContainerEdits edits = ContainerEdits.empty();
-        if (gpus().has(Vendor.NVIDIA)) {
-            files.addTo(edits);
-            edits.mounts().add(Container.Mount.shared(mps.site()));
+    /// {@return the driver for a container that sees the node's `/dev`, as shell text}
+    public Optional<String> driverScript() throws IOException {
+        GpuFiles gpus = gpus();
+        if (!gpus.has(Vendor.NVIDIA)) {
+            return Optional.empty();
         }
-        return edits.mounts();
+        ContainerEdits edits = ContainerEdits.empty();
+        files.addTo(edits);
+        return Optional.of(
+                ContainerDevices.driver(gpus, edits).forStep(new CdiSpecs(files).edits(List.of())));
+    }
+
+    /// {@return where the site's own MPS daemon has its pipes}
+    public Path siteMps() {
+        return mps.site();
     }
 }

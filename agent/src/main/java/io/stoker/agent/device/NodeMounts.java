@@ -9,16 +9,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// The files of the node that every container gets.
+/// The files and variables of the node that every container gets.
 ///
 /// @param configured the setting `nodeMounts`
 /// @param variables the operator's, never a job's: root mounts the files that they name
+/// @param nodeEnv that setting: those of `variables` that are not the agent's own
 /// @param ncclConf usually `/etc/nccl.conf`
-public record NodeMounts(List<BindMount> configured, Map<String, String> variables, Path ncclConf) {
+public record NodeMounts(
+        List<BindMount> configured,
+        Map<String, String> variables,
+        Map<String, String> nodeEnv,
+        Path ncclConf) {
+    /// In these, the site's folders follow the image's.
+    public static final List<String> SEARCH_PATHS = List.of("PATH", "LD_LIBRARY_PATH");
+
     private static final String CONF = "NCCL_CONF_FILE";
     private static final List<String> NAMES = List.of("NCCL_TOPO_FILE", "NCCL_GRAPH_FILE", CONF);
     private static final String DEFAULT_TOPOLOGY = "/var/run/nvidia-topologyd/virtualTopology.xml";
     private static final int MAX_CONF_BYTES = 1 << 20;
+
+    /// {@return the names of the site's variables that replace an image's}
+    public List<String> winningVariables() {
+        return variables.keySet().stream()
+                .filter(name -> nodeEnv.containsKey(name) || name.matches("(NCCL|GLOO|UCX|FI)_.*"))
+                .filter(name -> name.matches("\\w+") && !SEARCH_PATHS.contains(name))
+                .toList();
+    }
 
     /// {@return the files from which NCCL learns the machine's topology}
     public List<Path> ncclFiles() {

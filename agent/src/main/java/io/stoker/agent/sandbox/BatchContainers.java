@@ -1,6 +1,5 @@
 package io.stoker.agent.sandbox;
 
-import io.stoker.agent.container.Container;
 import io.stoker.agent.container.Image;
 import io.stoker.agent.container.ImageCache;
 import io.stoker.agent.container.ImageExport;
@@ -173,8 +172,9 @@ public final class BatchContainers {
         int uid = (int) Files.getAttribute(plan.worker().work(), "unix:uid");
         Path containers = Files.createDirectories(ContainerPlan.containers(plan.worker()));
         Path cached = cache.open(uid, containers);
-        List<Container.Mount> driver = devices.driverMounts();
-        Map<String, String> options = plan.settings(folder, tools, !driver.isEmpty());
+        Optional<String> driver = devices.driverScript();
+        Map<String, String> options =
+                plan.settings(folder, tools, driver.isPresent(), devices.mounts());
         options.putAll(
                 Map.of(
                         "uid",
@@ -189,7 +189,11 @@ public final class BatchContainers {
                         cached,
                         Files.write(
                                 container.file("mounts"),
-                                plan.mounts(tools, driver, devices.mounts())),
+                                plan.mounts(
+                                        tools,
+                                        driver.map(_ -> devices.siteMps()),
+                                        devices.mounts())),
+                        Files.writeString(container.file("driver"), driver.orElse("")),
                         Files.writeString(
                                 container.file("rc"), image.map(ImageExport::rc).orElse("")),
                         Files.write(

@@ -4,6 +4,7 @@ import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.Container;
 import io.stoker.agent.container.Container.Mount;
 import io.stoker.agent.container.ContainerEdits;
+import io.stoker.agent.container.DriverScript;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.Image;
 import io.stoker.agent.device.ContainerDevices;
@@ -179,7 +180,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
         mounts.addAll(limitFiles(cell));
         ContainerEdits edits = ContainerDevices.of(gpus, cell);
         adapt(order, image, variables, directory, edits);
-        mounts.addAll(edits.mounts());
+        edits.mounts().stream().filter(one -> !DriverScript.isLibrary(one)).forEach(mounts::add);
         var named = new ContainerMounts(image, directory, folders.chosen());
         named.add(node.configured(), false);
         named.add(BindMount.of(order.spec().environment()), true);
@@ -206,6 +207,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
                                 entersItself ? directory.work() : work,
                                 named.among(mounts),
                                 edits,
+                                ContainerDevices.driver(gpus, edits),
                                 cell.containerGroup(),
                                 user.map(JobUser::uid).orElse(0),
                                 user.map(JobUser::gid).orElse(0),
@@ -221,7 +223,10 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
             WorkerDirectory directory,
             ContainerEdits edits) {
         Map<String, String> asked = order.spec().environment();
-        OF_THE_NODE.stream().filter(name -> !asked.containsKey(name)).forEach(variables::remove);
+        List<String> ofSite = node.winningVariables();
+        OF_THE_NODE.stream()
+                .filter(name -> !asked.containsKey(name) && !ofSite.contains(name))
+                .forEach(variables::remove);
         image.environment().forEach(variables::putIfAbsent);
         String path =
                 Optional.ofNullable(asked.get("PATH"))
@@ -229,6 +234,11 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
                         .orElse(WorkerEnvironment.DEFAULT_PATH);
         String tools = variables.getOrDefault("PATH", "").split(":", 2)[0];
         variables.put("PATH", tools + ":" + path);
+        for (String name : NodeMounts.SEARCH_PATHS) {
+            if (!asked.containsKey(name) && node.nodeEnv().get(name) instanceof String folders) {
+                append(folders, name, variables);
+            }
+        }
         if (!asked.containsKey("HOME")) {
             Path home = Path.of(variables.getOrDefault("HOME", "/root"));
             if (!image.hasFolder(home)) {
@@ -243,16 +253,22 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
                 });
         PythonPackage.addTo(variables, Path.of(tools));
         SetupCache.addToPath(directory, variables);
-        appendIfMounted(DriverFiles.LIBRARIES, "LD_LIBRARY_PATH", variables, edits);
+        appendIfMounted(DriverScript.LIBRARIES, "LD_LIBRARY_PATH", variables, edits);
         appendIfMounted(DriverFiles.PROGRAMS, "PATH", variables, edits);
     }
 
     private static void appendIfMounted(
             Path folder, String name, Map<String, String> variables, ContainerEdits edits) {
         if (edits.mounts().stream().anyMatch(mount -> mount.target().startsWith(folder))) {
+            append(folder.toString(), name, variables);
+        }
+    }
+
+    private static void append(String folders, String name, Map<String, String> variables) {
+        if (!folders.isEmpty()) {
             variables.merge(
                     name,
-                    folder.toString(),
+                    folders,
                     (before, added) -> before.isEmpty() ? added : before + ":" + added);
         }
     }

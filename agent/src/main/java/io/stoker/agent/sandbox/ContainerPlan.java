@@ -1,6 +1,6 @@
 package io.stoker.agent.sandbox;
 
-import io.stoker.agent.container.Container;
+import io.stoker.agent.container.DriverScript;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.device.NodeMounts;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -47,7 +48,7 @@ public record ContainerPlan(
     }
 
     /// @param folder of the step or worker
-    Map<String, String> settings(Path folder, Path tools, boolean hasDriver) {
+    Map<String, String> settings(Path folder, Path tools, boolean hasDriver, NodeMounts node) {
         Map<String, String> all = new TreeMap<>();
         for (String name :
                 List.of(
@@ -78,14 +79,19 @@ public record ContainerPlan(
         for (String variable : options.text("env").split(",")) {
             kept.append(variables.containsKey(variable) ? "|" + variable : "");
         }
+        node.winningVariables().stream()
+                .filter(variables::containsKey)
+                .forEach(variable -> kept.append('|').append(variable));
         all.put("kept", kept.toString());
+        all.put("node_path", node.nodeEnv().getOrDefault("PATH", ""));
+        all.put("node_libraries", node.nodeEnv().getOrDefault("LD_LIBRARY_PATH", ""));
         all.put(
                 "tools",
                 tools
                         + ":"
                         + tools.resolve("slurm")
                         + (hasDriver ? ":" + DriverFiles.PROGRAMS : ""));
-        all.put("libraries", hasDriver ? DriverFiles.LIBRARIES.toString() : "");
+        all.put("libraries", hasDriver ? DriverScript.LIBRARIES.toString() : "");
         Map<String, String> python = new TreeMap<>(variables);
         python.remove("PYTHONPATH");
         PythonPackage.addTo(python, tools);
@@ -101,12 +107,17 @@ public record ContainerPlan(
 
     /// {@return a line for each mount, in order} The worker's own come last, so that nothing hides
     /// them.
-    List<String> mounts(Path tools, List<Container.Mount> driver, NodeMounts node) {
+    ///
+    /// @param siteMps present on a node with NVIDIA's driver
+    List<String> mounts(Path tools, Optional<Path> siteMps, NodeMounts node) {
         List<String> all = new ArrayList<>();
         List.of("/proc", "/sys", "/dev").forEach(path -> all.add(line(path, path, "")));
         all.add(line(worker.temporary(), "/tmp", ""));
         ContainerLaunch.NETWORK_FILES.forEach(file -> all.add(line(file, file, "ro+nofail")));
-        driver.forEach(one -> all.add(line(one.source(), one.target(), "nofail")));
+        siteMps.ifPresent(pipes -> {
+            all.add(line("driver", "/", "driver"));
+            all.add(line(pipes, pipes, "nofail"));
+        });
         node.ncclFiles().forEach(file -> all.add(line(file, file, "ro+nofail")));
         // A folder that only some users can reach must not fail the steps of the others.
         node.configured()

@@ -1,6 +1,8 @@
 # shellcheck shell=sh disable=SC2154 # rootless.sh sets the options.
 # Builds a container's file system, inside its new namespaces.
 
+present() { case $1 in /*) [ -e "$1" ] ;; esac; }
+
 # Sets _path to where the container's PATH is now. Links lead where they will lead inside.
 inside() {
   _rest=$1/ _path='' _links=0
@@ -76,6 +78,10 @@ read_image() {
   inside "$(cat "$_box/workdir")" && mkdir -p "$_path"
 }
 
+# Some of its libraries may be files of the image, which an unbindable root does not give.
+# shellcheck disable=SC1091
+add_driver() { mount -n --make-private "$_root" && . "$_plan/container.driver" && mount -n --make-unbindable "$_root"; }
+
 # Whoever joins a mount namespace gets the topmost mount on / as the root.
 build() {
   mount_root
@@ -86,6 +92,7 @@ build() {
   inside "$_home" && mkdir -p "$_path" 2>/dev/null
   while IFS=$_tab read -r _source _target _flags; do
     case +$_flags+ in
+      +driver+) add_driver </dev/null >&2 || fail "--container-image: cannot mount the driver's libraries in '$_image'" ;;
       *+nofail+*) ! present "$_source" || add_mount "$_source" "$_target" "$_flags" 2>/dev/null ;;
       *) add_mount "$_source" "$_target" "$_flags" ||
         fail "--container-mounts: cannot mount '$_source' on '$_target'; a folder needs a folder below / as its target, and a file a file" ;;

@@ -7,17 +7,17 @@
 _scripts=$1 _plan=$2 _verb=$3
 shift 3
 _image='' _name='' _save='' _workdir='' _readonly='' _remap_root='' _entrypoint='' _entrypoint_log=''
-_box='' _state='' _home='' _kept='' _start='' _tools='' _libraries='' _python='' _mode='' _uid='' _tab='	'
+_box='' _state='' _home='' _kept='' _start='' _tools='' _libraries='' _python='' _mode='' _uid='' _node_path='' _node_libraries='' _tab='	'
 while IFS= read -r _line; do eval "_${_line%%=*}=\${_line#*=}"; done <"$_plan/container.options"
 _job_path=$PATH _system_path=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 PATH=$_system_path:$PATH
 . "$_scripts/images.sh"
 . "$_scripts/mounts.sh"
+. "$_scripts/driver.sh"
 
 fail() { printf 'stoker: error: %s: %s\n' "$STOKER_NODE" "$1" >&2; exit 1; }
 need() { command -v "$1" >/dev/null || fail "--container-image: there is no $1 on this node; apt-get install $2"; }
 delete() { rm -rf "$1" 2>/dev/null || { chmod -R u+rwX "$1" && rm -rf "$1"; }; }
-present() { case $1 in /*) [ -e "$1" ] ;; esac; }
 
 # Runs in the image's shell.
 # shellcheck disable=SC2016
@@ -50,10 +50,13 @@ enter() {
 
 # Root needs no user namespace, and would lose its rights to others' files in one.
 unshared() {
+  _unshare=unshare
   if [ "$_uid" != 0 ]; then
+    # Where AppArmor restricts user namespaces, a profile exempts this copy.
+    [ ! -x /usr/libexec/stoker/unshare ] || _unshare=/usr/libexec/stoker/unshare
     if [ "$_remap_root" = 1 ]; then set -- --map-root-user "$@"; else set -- --map-current-user --keep-caps "$@"; fi
   fi
-  exec unshare --mount --propagation=slave "$@"
+  exec "$_unshare" --mount --propagation=slave "$@"
 }
 
 # shellcheck disable=SC2016
@@ -74,12 +77,12 @@ join() {
 create() {
   [ "$_mode" != exec ] || fail "--container-name: no step runs in '$_name' on this node; start one first, or leave out :exec"
   while IFS=$_tab read -r _source _target _flags; do
-    case +$_flags+ in *+nofail+*) continue ;; esac
+    case +$_flags+ in *+nofail+* | +driver+) continue ;; esac
     present "$_source" ||
       fail "--container-mounts: found no '$_source' that $(id -un) can reach on this node; create it, or leave it out"
   done <"$_plan/container.mounts"
   (unshared true) ||
-    fail "--container-image: $(id -un) may not create namespaces on this node; see the sysctls user.max_user_namespaces and kernel.apparmor_restrict_unprivileged_userns"
+    fail "--container-image: $(id -un) may not create namespaces on this node; see the sysctl user.max_user_namespaces, and run stoker doctor there for AppArmor"
   if [ ! -L "$_box/image" ]; then
     [ -n "$_image" ] || fail "--container-name: this job has no container '$_name' on this node; add --container-image"
     link_image || exit 1
@@ -90,10 +93,17 @@ create() {
   wait $!
 }
 
-# The image's variables win, except for those that describe the job or that the user names.
+# The image's variables win, except for those that describe the job or that the user or the site names.
 describe() {
   { printf '%s\n' LANG LANGUAGE LC_ALL "PATH=$_system_path" "HOME=$_home"; cat "$_box/environment"; } |
-    grep -vE "^($_kept)(=|\$)" >"$_state/environment"
+    grep -vE "^($_kept)(=|\$)" | while IFS= read -r _line; do
+    case $_line in
+      PATH=*) _line=$_line${_node_path:+:$_node_path} ;;
+      LD_LIBRARY_PATH=) _line=$_line$_node_libraries ;;
+      LD_LIBRARY_PATH=*) _line=$_line${_node_libraries:+:$_node_libraries} ;;
+    esac
+    printf '%s\n' "$_line"
+  done >"$_state/environment"
   if [ -n "$_workdir" ]; then printf '%s\n' "$_workdir"; else grep -vx / "$_box/workdir"; fi >"$_state/workdir"
 }
 

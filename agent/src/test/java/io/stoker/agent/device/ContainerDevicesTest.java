@@ -19,6 +19,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A node made of plain files. Its GPU 0 is `/dev/nvidia3` and under MPS; GPU 1 has two MIG slices.
 class ContainerDevicesTest {
@@ -139,9 +141,38 @@ class ContainerDevicesTest {
                         new NodeMounts(
                                         List.of(),
                                         Map.of("NCCL_TOPO_FILE", root + "/topo.xml"),
+                                        Map.of(),
                                         root.resolve("nccl.conf"))
                                 .ncclFiles())
                 .containsExactly(root.resolve("topo.xml"), root.resolve("graph.xml"));
+    }
+
+    @Test
+    void eglAndVulkanFindTheDriver() throws IOException {
+        file("usr/lib64/libGLX_nvidia.so.0", "");
+        file("usr/share/glvnd/egl_vendor.d/10_nvidia.json", "{}");
+        file("usr/share/glvnd/egl_vendor.d/50_mesa.json", "{}");
+        file(
+                "etc/vulkan/icd.d/nvidia_icd.x86_64.json",
+                "{\"ICD\": {\"library_path\": \"/usr/lib64/libGLX_nvidia.so.0\"}}");
+
+        assertThat(edits(0b01, 1_000, 0).mounts())
+                .map(one -> one.target().toString())
+                .contains(
+                        "/usr/share/glvnd/egl_vendor.d/10_nvidia.json",
+                        "/etc/vulkan/icd.d/nvidia_icd.x86_64.json",
+                        "/usr/lib64/libGLX_nvidia.so.0")
+                .noneMatch(path -> path.contains("mesa"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"H100, true", "RTX4000, true", "RTX4090, false", "RTX3080-Ti, false"})
+    void geForceCardsKeepTheNodesLibrary(String type, boolean forwardCompatible) {
+        var gpu = TestNode.gpu(new GpuSpec("GPU-0", type, 1_000, false), 0, 0);
+        var gpus = new GpuFiles(new DriverFiles(root), GpuInventory.of(List.of(gpu)));
+
+        assertThat(ContainerDevices.driver(gpus, ContainerEdits.empty()).forwardCompatible())
+                .isEqualTo(forwardCompatible);
     }
 
     @Test

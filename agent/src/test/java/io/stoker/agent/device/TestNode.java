@@ -56,7 +56,7 @@ public final class TestNode {
                                 root.resolve("site"),
                                 () -> oneUser,
                                 root + "/bin:/usr/bin:/bin"),
-                        new NodeMounts(List.of(), Map.of(), root.resolve("nccl.conf")));
+                        new NodeMounts(List.of(), Map.of(), Map.of(), root.resolve("nccl.conf")));
     }
 
     static GpuDevice gpu(GpuSpec spec, int index, int minor) {
