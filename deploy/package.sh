@@ -56,7 +56,7 @@ id="$version-$(cd "$payload" && find . -type f -print0 | LC_ALL=C sort -z | xarg
 mv "$payload" "$tree/builds/$id"
 ln -s "builds/$id" "$tree/current"
 cp stoker deploy/{slurm-commands,pam-adopt}.sh "$tree/bin/"
-cp -R deploy/{systemd,config,prometheus,grafana} "$tree/"
+cp -R deploy/{systemd,apparmor,config,prometheus,grafana} "$tree/"
 # The manual, and the files that it links to.
 tar -cf - --exclude=target LICENSE ./*.md docs bench/*.md deploy/helm examples | tar -xf - -C "$tree"
 echo "Agents load every jar in this folder when they start: see examples/custom-executor." >"$tree/plugins/README"

@@ -52,6 +52,7 @@ final class IsolationChecks {
         }
         jobUser().ifPresent(checks::add);
         checks.add(containers());
+        SetupChecks.appArmor(Path.of("/")).ifPresent(checks::add);
         boolean mounts = PrivateShm.works();
         SetupChecks.logout(Path.of("/"), mounts && ShmFolder.works()).ifPresent(checks::add);
         if (mounts) {

@@ -1,10 +1,15 @@
 package io.stoker.dist.doctor;
 
+import io.stoker.agent.container.Engine;
 import io.stoker.agent.launch.OwnName;
 import io.stoker.agent.machine.KernelFiles;
 import io.stoker.model.edge.NativeLibraries;
+import io.stoker.model.edge.ProcessTimeout;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +88,37 @@ public final class SetupChecks {
                                 ? "logind deletes a user's shared memory at logout; only a job's private /dev/shm is safe"
                                 : "logind deletes a user's shared memory at logout, also that of running jobs",
                         "set RemoveIPC=no in /etc/systemd/logind.conf, and restart systemd-logind"));
+    }
+
+    /// {@return a finding where AppArmor restricts the user namespaces that steps' containers need}
+    static Optional<Check> appArmor(Path root) {
+        Path sysctl = root.resolve("proc/sys/kernel/apparmor_restrict_unprivileged_userns");
+        if (!KernelFiles.lines(sysctl).contains("1")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                makesNamespaces(root.resolve("usr/libexec/stoker/unshare"))
+                        ? Check.ok("AppArmor", "a profile lets steps run in containers")
+                        : Check.note(
+                                "AppArmor",
+                                "it restricts user namespaces, so only root's steps can run in containers",
+                                "as root, run apparmor/install.sh in Stoker's folder, such as /opt/stoker; a checkout has it in deploy"));
+    }
+
+    /// The restriction does not hold for root, so another account tries.
+    private static boolean makesNamespaces(Path unshare) {
+        List<String> command = new ArrayList<>();
+        if (Engine.root()) {
+            command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        }
+        command.addAll(List.of(unshare.toString(), "--map-root-user", "--mount", "true"));
+        var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        try {
+            return ProcessTimeout.start(builder, Duration.ofSeconds(10)).onExit().join().exitValue()
+                    == 0;
+        } catch (IOException missing) {
+            return false;
+        }
     }
 
     private static boolean removesIpc(Path root) {

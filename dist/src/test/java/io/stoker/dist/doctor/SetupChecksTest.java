@@ -1,10 +1,13 @@
 package io.stoker.dist.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +31,39 @@ class SetupChecksTest {
                 SetupChecks.laterMounts(List.of(shared, "30 22 0:40 / /home rw - autofs auto rw"));
         assertThat(found.found()).endsWith("below /home");
         assertThat(found.fix()).contains("--make-rshared");
+    }
+
+    private String installProfile() throws IOException {
+        var builder = new ProcessBuilder("sh", "../deploy/apparmor/install.sh", root.toString());
+        builder.environment().put("PATH", root + ":/usr/bin:/bin");
+        return new String(
+                builder.redirectErrorStream(true).start().getInputStream().readAllBytes(),
+                StandardCharsets.UTF_8);
+    }
+
+    /// The kernel here has no AppArmor, so files stand for it and `echo` for its parser.
+    @Test
+    void asksForTheAppArmorProfileUntilItIsInstalled() throws Exception {
+        assumeTrue(
+                new ProcessBuilder("unshare", "-rm", "true").start().waitFor() == 0,
+                "users may not create namespaces");
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.writeString(root.resolve("apparmor_parser"), "#!/bin/sh\necho \"$@\"\n")
+                .toFile()
+                .setExecutable(true);
+        Files.createFile(
+                Files.createDirectories(root.resolve("etc/apparmor.d/abi")).resolve("4.0"));
+        assertThat(SetupChecks.appArmor(root)).isEmpty();
+        assertThat(installProfile()).isEmpty();
+
+        Path kernel = Files.createDirectories(root.resolve("proc/sys/kernel"));
+        Files.writeString(kernel.resolve("apparmor_restrict_unprivileged_userns"), "1\n");
+        assertThat(SetupChecks.appArmor(root).orElseThrow().fix()).contains("apparmor/install.sh");
+
+        Path profile = root.resolve("etc/apparmor.d/stoker-unshare");
+        assertThat(installProfile()).isEqualTo("--replace " + profile + "\n");
+        assertThat(profile).content().contains(" /usr/libexec/stoker/unshare ", "userns,");
+        assertThat(SetupChecks.appArmor(root).orElseThrow().verdict()).isEqualTo(Check.Verdict.OK);
     }
 
     @Test
