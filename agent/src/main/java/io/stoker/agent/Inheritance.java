@@ -54,6 +54,9 @@ record Inheritance(
         long leaseReadAt = LeaseGuard.now();
         recoverStarts();
         Map<WorkerKey, Boolean> unfinished = journal.started();
+        for (WorkerKey key : unfinished.keySet()) {
+            processes.devices().mps().adopt(key, WorkerDirectory.of(directories.workers(), key));
+        }
         Map<WorkerKey, Predecessor.Found> alive = new LinkedHashMap<>();
         long report = Math.max(journal.nextReport(), System.currentTimeMillis() * 1_000);
         journal.countFrom(report);

@@ -15,6 +15,7 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.health.Finding;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.reason.NotReady;
 import io.stoker.model.result.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -116,6 +117,7 @@ final class NodeDescription {
                 }
             }
         }
+        spec = NodeHardware.withNotReady(spec, NotReady.MPS_FAULT, inForce.mpsFaults());
         findings.addAll(sample.findings());
         return new Described(spec, findings);
     }

@@ -127,9 +127,13 @@ record PreparedHost(
     /// The isolation that this node can enforce now.
     ///
     /// @param sharing between the workers on a GPU that is not in MIG mode
+    /// @param mpsFaults the mask of the GPUs whose MPS server takes no new clients
     /// @param findings why less is in force than the settings ask for
     record InForce(
-            Isolation limits, io.stoker.model.capacity.Isolation sharing, List<Finding> findings) {}
+            Isolation limits,
+            io.stoker.model.capacity.Isolation sharing,
+            long mpsFaults,
+            List<Finding> findings) {}
 
     /// Called before the first registration, and then every few seconds on one thread.
     InForce refresh(AgentConfig config) {
@@ -138,6 +142,7 @@ record PreparedHost(
         return new InForce(
                 status.devices() ? limits : limits.without(Isolation.Held.DEVICES),
                 status.memory() ? config.gpuSharing() : io.stoker.model.capacity.Isolation.NONE,
+                devices.mps().faultedGpus(),
                 Stream.concat(status.problems().stream(), cgroups.refresh().stream())
                         .map(why -> new Finding(Finding.NODE, "", Finding.Kind.CONFIGURATION, why))
                         .toList());

@@ -97,6 +97,10 @@ public final class NodeDevices {
         return new GpuFiles(files, inventory.get());
     }
 
+    public MpsDaemons mps() {
+        return mps;
+    }
+
     public NodeMounts mounts() {
         return mounts;
     }
@@ -279,11 +283,9 @@ public final class NodeDevices {
     /// Takes over the workers of an earlier agent, and releases those that have ended meanwhile.
     public void adopt(Set<WorkerKey> started, Set<WorkerKey> alive) {
         for (WorkerKey key : started) {
-            WorkerDirectory directory = WorkerDirectory.of(workers, key);
             if (filters && alive.contains(key)) {
-                access.adopt(key, directory.path());
+                access.adopt(key, WorkerDirectory.of(workers, key).path());
             }
-            mps.adopt(key, directory);
         }
         started.stream().filter(key -> !alive.contains(key)).forEach(this::release);
         if (started.size() > alive.size()) {

@@ -183,10 +183,21 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
 
     /// {@return whether the process has a handler of its own for the signal}
     public static boolean catches(long pid, int signal) {
+        return inMask(pid, signal, "SigCgt:");
+    }
+
+    /// {@return whether the signal ends a process that does not handle or ignore it, and this one
+    /// does neither}
+    public static boolean endsOn(long pid, int signal) {
+        return !Signals.name(signal).matches("CHLD|CONT|STOP|TSTP|TTIN|TTOU|URG|WINCH")
+                && !inMask(pid, signal, "SigCgt:", "SigIgn:");
+    }
+
+    private static boolean inMask(long pid, int signal, String... masks) {
         try {
             return read(pid, "status")
                     .lines()
-                    .filter(line -> line.startsWith("SigCgt:"))
+                    .filter(line -> Arrays.stream(masks).anyMatch(line::startsWith))
                     .map(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))
                     .anyMatch(mask -> (mask >>> (signal - 1) & 1) == 1);
         } catch (IOException gone) {

@@ -4,6 +4,7 @@ import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.ContainerLaunch;
@@ -21,10 +22,12 @@ final class Leftovers {
     private static final long PAUSE_MILLIS = 50;
 
     private final Signals signals;
+    private final MpsDaemons mps;
     private final Engine engine;
     private final ScheduledExecutorService timer;
 
-    Leftovers(Signals signals, Engine engine, ScheduledExecutorService timer) {
+    Leftovers(Signals signals, MpsDaemons mps, Engine engine, ScheduledExecutorService timer) {
+        this.mps = mps;
         this.engine = engine;
         this.signals = signals;
         this.timer = timer;
@@ -48,6 +51,7 @@ final class Leftovers {
         List<ProcessStat> known = Stream.concat(seen.stream(), logins.stream()).toList();
         List<ProcessStat> left =
                 WorkerProcesses.withOrphans(worker, ProcessStat.all(), known).all();
+        mps.beforeSignal(worker.directory(), left, Signals.KILL);
         signals.toEach(left, Signals.KILL);
         try {
             ContainerLaunch.of(worker.directory()).sweep(engine);

@@ -152,7 +152,7 @@ public final class ProcessWorkers implements AutoCloseable {
         this.gangs = new GangFile(directories.workers());
         String searchPath = environment.inherited().getOrDefault("PATH", "");
         Engine engine = Engine.find(searchPath);
-        this.leftovers = new Leftovers(signals, engine, timer);
+        this.leftovers = new Leftovers(signals, devices.mps(), engine, timer);
         Enclosure enclosure = new Enclosure(users, cgroups.isolation());
         this.uploads = new NodeUploads(directories, timer);
         this.probes = new ReplicaProbes(environment.address());
@@ -186,7 +186,7 @@ public final class ProcessWorkers implements AutoCloseable {
         this.spares = new WarmSpares(launch, leftovers, timer);
         spares.endInherited(adoption);
         ShmFolder.leaveDeleted(directories.workers());
-        this.stops = new StopSignals(signals);
+        this.stops = new StopSignals(signals, devices.mps());
         this.disk = new DiskWatch(directories.workers(), stops);
         this.steps = new StepProcesses(this::find, stops, launch);
         this.access = new WorkerAccess(this::find, launch, engine, stops);

@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -11,7 +12,7 @@ import java.util.List;
 /// A JVM prints the stacks of its threads on QUIT. Python does so on ABRT and ends, with the
 /// variable `PYTHONFAULTHANDLER`, which jobs with a `hangTimeout` have. A program that handles
 /// neither is left alone.
-record StackRequest(Signals signals) {
+record StackRequest(Signals signals, MpsDaemons mps) {
     private static final int QUIT = 3;
     private static final int ABRT = 6;
     private static final int MOST_TOLD = 64;
@@ -34,10 +35,11 @@ record StackRequest(Signals signals) {
         // Not to launchers: torchrun takes either as the end, and ends its ranks before they
         // answer.
         List<ProcessStat> onQuit = all.ranks(QUIT);
-        List<ProcessStat> onAbort = all.ranks(ABRT);
+        List<ProcessStat> onAbort =
+                all.ranks(ABRT).stream().filter(rank -> !onQuit.contains(rank)).toList();
         onQuit.forEach(rank -> signals.toProcess(rank.pid(), QUIT));
-        onAbort.stream()
-                .filter(rank -> !onQuit.contains(rank))
-                .forEach(rank -> signals.toProcess(rank.pid(), ABRT));
+        // Their handler ends them, as KILL would.
+        mps.beforeSignal(directory, onAbort, Signals.KILL);
+        onAbort.forEach(rank -> signals.toProcess(rank.pid(), ABRT));
     }
 }

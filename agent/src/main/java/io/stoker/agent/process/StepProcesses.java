@@ -20,6 +20,7 @@ import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.PrivateText;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.Shim;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.start.Launcher;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -233,13 +234,15 @@ public final class StepProcesses {
         }
         List<String> command =
                 wrappers.export().apply(launcher.confine(worker.directory(), inside));
+        List<String> shim =
+                enclosure.command(
+                        directory.path(),
+                        worker.spec().memoryMib(),
+                        worker.cell().joins(),
+                        command);
+        boolean usesMps = launcher.node().devices().mps().serves(worker.directory());
         ProcessBuilder builder =
-                new ProcessBuilder(
-                                enclosure.command(
-                                        directory.path(),
-                                        worker.spec().memoryMib(),
-                                        worker.cell().joins(),
-                                        command))
+                new ProcessBuilder(usesMps ? Shim.leavingItsGroup(shim) : shim)
                         .directory((user.isPresent() ? Path.of("/") : part.directory()).toFile())
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectErrorStream(true)
@@ -255,6 +258,11 @@ public final class StepProcesses {
             withDevices(key).put(step, part.devices());
         }
         child.onExit().thenRun(() -> children.remove(started));
+        if (usesMps) {
+            child.onExit()
+                    .thenRunAsync(
+                            () -> stops.killGroup(worker, child.pid()), Thread::startVirtualThread);
+        }
     }
 
     /// {@return the folder for the part's tasks}
@@ -394,12 +402,13 @@ public final class StepProcesses {
     /// Tells a part to end, or ends it.
     public void stop(WorkerKey key, int step, boolean kill) {
         workers.apply(key)
-                .map(worker -> worker.directory().step(step))
-                .ifPresent(directory ->
-                        directory
-                                .shim()
-                                .filter(ProcessStat::alive)
-                                .ifPresent(shim -> stops.stopStep(directory, shim, kill)));
+                .ifPresent(worker -> {
+                    WorkerDirectory directory = worker.directory().step(step);
+                    directory
+                            .shim()
+                            .filter(ProcessStat::alive)
+                            .ifPresent(shim -> stops.stopStep(worker, directory, shim, kill));
+                });
     }
 
     /// Sends a signal to a part, or to a worker's script or steps.
@@ -424,7 +433,7 @@ public final class StepProcesses {
                     case FULL -> BatchTargets.everybody(worker);
                     case UNRECOGNIZED -> List.of();
                 };
-        stops.send(targets, signal.getNumber());
+        stops.send(worker, targets, signal.getNumber());
     }
 
     /// Notes that `scontrol` is about to requeue a worker's job.

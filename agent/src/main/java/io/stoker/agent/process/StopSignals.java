@@ -1,6 +1,7 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.core.AgentAction.Stage;
+import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.workdir.NoticeFile;
@@ -61,10 +62,12 @@ final class StopSignals {
     }
 
     private final Signals signals;
+    private final MpsDaemons mps;
     private final Map<WorkerDirectory, Stop> stops = new ConcurrentHashMap<>();
     private final Set<WorkerDirectory> requeued = ConcurrentHashMap.newKeySet();
 
-    StopSignals(Signals signals) {
+    StopSignals(Signals signals, MpsDaemons mps) {
+        this.mps = mps;
         this.signals = signals;
     }
 
@@ -75,9 +78,11 @@ final class StopSignals {
     }
 
     /// Sends a signal that somebody asked for.
-    void send(List<ProcessStat> processes, int signal) {
-        signals.toEach(
-                processes.stream().map(one -> receiver(one, signal)).distinct().toList(), signal);
+    void send(LiveWorker worker, List<ProcessStat> processes, int signal) {
+        List<ProcessStat> receivers =
+                processes.stream().map(one -> receiver(one, signal)).distinct().toList();
+        mps.beforeSignal(worker.directory(), receivers, signal);
+        signals.toEach(receivers, signal);
     }
 
     /// A shell becomes the last program of a text in its arguments, but waits for that of a text
@@ -200,13 +205,14 @@ final class StopSignals {
     }
 
     /// Sends TERM, once, or KILL to every process of one step.
-    void stopStep(WorkerDirectory step, ProcessStat shim, boolean kill) {
+    void stopStep(LiveWorker worker, WorkerDirectory step, ProcessStat shim, boolean kill) {
         WorkerProcesses processes = WorkerProcesses.ofSteps(List.of(shim), ProcessStat.all());
         if (kill) {
+            mps.beforeSignal(worker.directory(), processes.all(), Signals.KILL);
             signals.toGroup(shim.pid(), Signals.KILL);
             signals.toEach(processes.outsideGroups(), Signals.KILL);
         } else {
-            termStep(step, shim, processes, new HashMap<>());
+            termStep(worker, step, shim, processes, new HashMap<>());
         }
     }
 
@@ -219,8 +225,18 @@ final class StopSignals {
         if (!waits(
                 WorkerProcesses.ofSteps(worker.memory(), List.of(shim), ProcessStat.all()),
                 ordered)) {
-            signals.toGroup(shim.pid(), Signals.KILL);
+            killGroup(worker, shim.pid());
         }
+    }
+
+    /// Kills the process group that a step's shim leads, or led.
+    void killGroup(LiveWorker worker, long group) {
+        if (mps.serves(worker.directory())) {
+            List<ProcessStat> members =
+                    ProcessStat.all().stream().filter(one -> one.group() == group).toList();
+            mps.beforeSignal(worker.directory(), members, Signals.KILL);
+        }
+        signals.toGroup(group, Signals.KILL);
     }
 
     private static WorkerProcesses find(LiveWorker worker, List<ProcessStat> all, Stop stop) {
@@ -232,7 +248,7 @@ final class StopSignals {
 
     private boolean notice(LiveWorker worker, Cause cause, long leftMillis) {
         if (cause == Cause.HANG) {
-            new StackRequest(signals).send(worker);
+            new StackRequest(signals, mps).send(worker);
             return true;
         }
         return signalRanks(
@@ -249,13 +265,14 @@ final class StopSignals {
                     .ifPresent(shim -> steps.put(step, shim));
         }
         if (steps.isEmpty()) {
-            termAll(worker.shim(), processes, stop.deferred);
+            termAll(worker, worker.shim(), processes, stop.deferred);
             return;
         }
         // First, or the script could end with its steps and never run its trap.
-        send(BatchTargets.trapping(worker, Signals.TERM), Signals.TERM);
+        send(worker, BatchTargets.trapping(worker, Signals.TERM), Signals.TERM);
         steps.forEach((step, shim) ->
                 termStep(
+                        worker,
                         step,
                         shim,
                         WorkerProcesses.ofSteps(List.of(shim), processes.all()),
@@ -263,21 +280,26 @@ final class StopSignals {
     }
 
     private void termStep(
+            LiveWorker worker,
             WorkerDirectory step,
             ProcessStat shim,
             WorkerProcesses processes,
             Map<ProcessStat, ProcessStat> deferred) {
         if (step.stopStage().isEmpty()) {
             record(step, new StopStage(Stage.TERM, Long.MAX_VALUE));
-            termAll(shim, processes, deferred);
+            termAll(worker, shim, processes, deferred);
         }
     }
 
     private void termAll(
-            ProcessStat shim, WorkerProcesses processes, Map<ProcessStat, ProcessStat> deferred) {
+            LiveWorker worker,
+            ProcessStat shim,
+            WorkerProcesses processes,
+            Map<ProcessStat, ProcessStat> deferred) {
         // Launchers are identified first: TERM may end them.
         Map<ProcessStat, Optional<ProcessStat>> outside = new TreeMap<>(ProcessStat.PARENTS_FIRST);
         processes.outsideGroups().forEach(one -> outside.put(one, processes.forwarderOf(one)));
+        mps.beforeSignal(worker.directory(), processes.all(), Signals.TERM);
         toAll(shim, Signals.TERM);
         toAll(shim, Signals.CONT);
         outside.forEach((process, launcher) ->
@@ -290,6 +312,7 @@ final class StopSignals {
     }
 
     private void kill(LiveWorker worker, WorkerProcesses processes) {
+        mps.beforeSignal(worker.directory(), processes.all(), Signals.KILL);
         worker.steps().forEach(step -> signals.toGroup(step.pid(), Signals.KILL));
         toAll(worker.shim(), Signals.KILL);
         // Not before: an engine that gets no thread any more ends by itself, with a code.
@@ -348,7 +371,7 @@ final class StopSignals {
                         .orElseGet(() -> WorkerProcesses.of(worker).ranks(signal.get()));
         // After the search: a rank that polls the notice may save and exit at once.
         writeNotice.run();
-        send(ranks, signal.get());
+        send(worker, ranks, signal.get());
         if (ranks.isEmpty() && !BatchTargets.onlyHoldsPlace(worker)) {
             worker.directory()
                     .explain(

@@ -10,6 +10,7 @@ import io.stoker.agent.launch.ShellFragment;
 import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Pty;
+import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.pipe.WorkerPipes;
 import io.stoker.agent.sandbox.BatchContainers;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +128,12 @@ public final class WorkerAccess {
                         WorkerProcesses.withOrphans(worker, ProcessStat.all(), worker.logins())
                                 .all())
                 .orElse(List.of());
+    }
+
+    /// Sends a signal to some of a worker's processes, which may outlast it.
+    public void signal(WorkerKey key, Collection<ProcessStat> processes, int signal) {
+        launcher.node().devices().mps().beforeSignal(launcher.directory(key), processes, signal);
+        new Signals().toEach(processes, signal);
     }
 
     /// Adds a line to a worker's log.

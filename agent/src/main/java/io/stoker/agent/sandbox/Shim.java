@@ -110,6 +110,16 @@ public final class Shim {
         return limited;
     }
 
+    /// What the program left behind may be a client of MPS, whose GPU work must be ended first.
+    ///
+    /// @return such a command that leaves killing the rest of its group to the agent
+    public static List<String> leavingItsGroup(List<String> command) {
+        var changed = new ArrayList<>(command);
+        int text = command.indexOf("-c") + 1;
+        changed.set(text, command.get(text).replace("kill -KILL 0", "kill -KILL $$"));
+        return changed;
+    }
+
     /// {@return such a command for who makes the session himself}
     static List<String> inItsSession(List<String> command) {
         return command.subList(1, command.size());

@@ -153,6 +153,9 @@ public final class Launcher {
                                 spec.memoryMib(),
                                 launch.cell.joins(),
                                 launch.scriptContainer.export().apply(argv));
+        if (node.devices().mps().serves(directory)) {
+            shim = Shim.leavingItsGroup(shim);
+        }
         Path input = node.pipes().input(launch.key);
         long latestUptimeMillis = ProcessStat.uptimeMillis() + launch.start.commit();
         Spawn.Child child =

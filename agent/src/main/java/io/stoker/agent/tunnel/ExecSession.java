@@ -108,21 +108,20 @@ record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable 
     }
 
     /// Also ends descendants in other sessions, such as the processes of a container's engine.
-    private static void hangUp(Started started) {
+    private void hangUp(Started started) {
         Set<ProcessStat> all = new HashSet<>(ProcessStat.ofSession(started.pid()));
         if (!started.code().isDone()) {
             ProcessHandle.of(started.pid()).stream()
                     .flatMap(ProcessHandle::descendants)
                     .forEach(one -> ProcessStat.of(one.pid()).ifPresent(all::add));
         }
-        Signals signals = new Signals();
-        signals.toEach(all, HANG_UP);
+        workers.signal(key, all, HANG_UP);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KILL_MILLIS);
         while (System.nanoTime() < end && all.stream().anyMatch(ProcessStat::alive)) {
             java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
         }
         all.addAll(ProcessStat.ofSession(started.pid()));
-        signals.toEach(all.stream().filter(ProcessStat::alive).toList(), Signals.KILL);
+        workers.signal(key, all.stream().filter(ProcessStat::alive).toList(), Signals.KILL);
     }
 
     private Started withPipes(List<String> argv) throws IOException {

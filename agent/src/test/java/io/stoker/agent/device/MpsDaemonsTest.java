@@ -93,6 +93,11 @@ class MpsDaemonsTest {
                 .isEqualTo(first.variables())
                 .containsEntry(WorkerGpus.CUDA, "GPU-1");
         node.restart();
+        for (Started one : List.of(first, second)) {
+            node.devices()
+                    .mps()
+                    .adopt(one.key(), WorkerDirectory.of(root.resolve("workers"), one.key()));
+        }
         node.devices().adopt(Set.of(first.key(), second.key()), Set.of(second.key()));
         Files.delete(control(second));
         node.devices().refresh();

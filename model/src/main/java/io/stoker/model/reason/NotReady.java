@@ -14,6 +14,7 @@ public enum NotReady {
     FAULT("the driver reports a fault"),
     RESETTING("the GPU is being reset"),
     CHANGED("the hardware has changed, and is offered when the node is idle"),
+    MPS_FAULT("its MPS server had a fatal GPU error; end the jobs that share the GPU"),
     /// A cause that only a newer agent knows.
     OTHER("the agent reports that CUDA cannot start");
 
