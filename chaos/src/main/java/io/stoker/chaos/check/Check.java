@@ -24,6 +24,7 @@ public interface Check {
                 new PlanCheck(),
                 new PlacementCheck(),
                 new HardwareCheck(),
+                new CardCheck(),
                 new AdmissionCheck(),
                 new SubtreeCheck(),
                 new GuaranteeCheck(),

@@ -308,6 +308,11 @@ public enum PlantedBug {
             "workers-share-a-node",
             gives("scheduler.placement.Placer", "fill", "onePerNode", 0),
             gives("scheduler.placement.PlaceShape", "mismatch", "sharesNode", 0)),
+    WORKERS_SHARE_A_CARD(
+            20,
+            "the shares of a gang are packed onto one GPU",
+            "workers-share-a-card",
+            gives("scheduler.placement.Placer", "place", "concerns", 0)),
     PROTECTION_TOO_WIDE(
             5,
             "a job keeps all nodes, even if it could not start on the empty cluster",

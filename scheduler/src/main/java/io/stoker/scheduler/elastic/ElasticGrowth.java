@@ -10,6 +10,7 @@ import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.CutOffCounts;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.DifferentCards;
 import io.stoker.scheduler.placement.GpuChoice;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.PendingQueue;
@@ -172,11 +173,15 @@ public final class ElasticGrowth {
         JobSpec spec = gang.job().spec();
         Shape.Key key = Shape.Key.of(spec, avoided, false).withoutSpares(step);
         List<Allocation> members = gang.members();
-        return GpuChoice.arrange(
-                placer.free(),
-                key,
-                placeBeside(placer, gang, members.getFirst(), key, target),
-                members);
+        List<Allocation> places =
+                GpuChoice.arrange(
+                        placer.free(),
+                        key,
+                        placeBeside(placer, gang, members.getFirst(), key, target),
+                        members);
+        return DifferentCards.concerns(key) && !places.isEmpty()
+                ? new DifferentCards(placer, gang.jobId(), key).separate(places, members)
+                : places;
     }
 
     private static List<Allocation> placeBeside(

@@ -132,13 +132,17 @@ public final class GpuChoice {
     }
 
     private static WorkerRequest requestOf(Shape.Key gang, int rank) {
+        return roleOf(gang, rank).map(Role::worker).orElse(gang.worker());
+    }
+
+    static Optional<Role> roleOf(Shape.Key gang, int rank) {
         int end = 0;
         for (Role role : gang.roles()) {
             end += role.workers();
             if (rank < end) {
-                return role.worker();
+                return Optional.of(role);
             }
         }
-        return gang.worker();
+        return Optional.empty();
     }
 }

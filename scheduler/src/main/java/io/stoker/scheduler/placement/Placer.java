@@ -109,6 +109,13 @@ public final class Placer {
     ///
     /// @param jobId for placements that draw: a job's draws are its own
     public Outcome place(long jobId, Shape.Key gang, Target target) {
+        return gang.workers() > 1 && DifferentCards.concerns(gang)
+                ? new DifferentCards(this, jobId, gang)
+                        .place(() -> placeByHardware(jobId, gang, target))
+                : placeByHardware(jobId, gang, target);
+    }
+
+    private Outcome placeByHardware(long jobId, Shape.Key gang, Target target) {
         return free.hardware().isUniform()
                 ? placeByPolicy(jobId, gang, target)
                 : new OutsidersLast(

@@ -157,7 +157,8 @@ final class Candidates {
                                 anchor,
                                 rank < members ? gang.place(rank) : anchor,
                                 offset,
-                                used);
+                                used,
+                                taken);
                 if (place == null) {
                     break;
                 }
@@ -173,7 +174,12 @@ final class Candidates {
     }
 
     private @Nullable Allocation spare(
-            Gang gang, Allocation anchor, Allocation lost, int offset, BitSet used) {
+            Gang gang,
+            Allocation anchor,
+            Allocation lost,
+            int offset,
+            BitSet used,
+            List<Allocation> taken) {
         JobSpec spec = gang.spec();
         Room room = rooms.computeIfAbsent(new Kind(spec.realm(), spec.worker()), this::room);
         RoomTable table = free.rooms(spec.realm(), spec.worker());
@@ -196,7 +202,12 @@ final class Candidates {
                         && !(used.get(node) && OnePerNode.of(spec))
                         && isPeer(node, anchor)
                         && !gang.from().job().avoidNodes().contains(node)) {
-                    Allocation place = free.asTaken(0, node, table.pick(node, -1), spec.worker());
+                    long cards = used.get(node) ? otherCards(gang, taken, node) : -1;
+                    if (cards != -1 && table.room(node, cards) == 0) {
+                        continue;
+                    }
+                    Allocation place =
+                            free.asTaken(0, node, table.pick(node, cards), spec.worker());
                     if (free.fits(place)) {
                         free.occupy(place);
                         return GpuChoice.arrange(
@@ -210,6 +221,16 @@ final class Candidates {
             }
         }
         return null;
+    }
+
+    /// {@return the GPUs of a node on which the gang has no share yet} See [DifferentCards].
+    private static long otherCards(Gang gang, List<Allocation> taken, int node) {
+        return !gang.spec().worker().gpus().fractional()
+                ? -1
+                : ~Stream.concat(gang.kept().stream(), taken.stream())
+                        .filter(one -> one.nodeId() == node)
+                        .mapToLong(Allocation::gpuMask)
+                        .reduce(0, (a, b) -> a | b);
     }
 
     private boolean isPeer(int node, Allocation anchor) {

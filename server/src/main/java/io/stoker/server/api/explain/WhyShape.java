@@ -64,6 +64,7 @@ public final class WhyShape {
                 all,
                 (waits ? summary(primary, all.getFirst().message()) + refusal(job) : summary(job))
                         + guestNote(job)
+                        + SharedCardNote.of(job, views)
                         + SilentNodes.note(job, views, now)
                         + SlowWorkerNote.of(job, views, now),
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
