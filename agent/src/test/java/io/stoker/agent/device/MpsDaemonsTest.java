@@ -114,6 +114,25 @@ class MpsDaemonsTest {
     }
 
     @Test
+    void aFaultOfTheSitesServerClosesOnlyTheGpusOfItsShares() throws IOException {
+        install(Files.readString(Path.of("src/test/resources/mps-stand-in.sh")));
+        node.shell("mkdir site; touch site/control site/client." + ProcessHandle.current().pid());
+        Started first = node.start(share(1, 500));
+        assertThat(node.devices().mps().faultedGpus()).isZero();
+        node.shell("touch site/fault");
+        node.restart();
+        node.devices()
+                .mps()
+                .adopt(first.key(), WorkerDirectory.of(root.resolve("workers"), first.key()));
+        Started other =
+                node.start(
+                        TestNode.order(
+                                2, JobSpec.named("x"), 1, new Allocation(0, 0, 0b01, 500, 0, 0)));
+        assertThat(control(other)).isEqualTo(root.resolve("mps/mps-0/control"));
+        assertThat(node.devices().mps().faultedGpus()).isEqualTo(0b10);
+    }
+
+    @Test
     void eachUserHasADaemon() throws IOException {
         assumeTrue(Engine.root(), "only root runs as others");
         node.shell("mkdir site; echo up >site/control");

@@ -75,7 +75,8 @@ public final class DifferentCards {
     private Placer.Outcome separated(Placer.Outcome found) {
         return SharedCards.of(found.workers()).isEmpty()
                 ? found
-                : new Placer.Outcome(found.fitted(), separate(found.workers(), List.of()));
+                : new Placer.Outcome(
+                        found.fitted(), separate(found.workers(), List.of()), found.why());
     }
 
     /// {@return the workers with the places that they have taken now}
