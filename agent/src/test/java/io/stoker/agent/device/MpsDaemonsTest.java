@@ -93,6 +93,11 @@ class MpsDaemonsTest {
                 .isEqualTo(first.variables())
                 .containsEntry(WorkerGpus.CUDA, "GPU-1");
         node.restart();
+        for (Started one : List.of(first, second)) {
+            node.devices()
+                    .mps()
+                    .adopt(one.key(), WorkerDirectory.of(root.resolve("workers"), one.key()));
+        }
         node.devices().adopt(Set.of(first.key(), second.key()), Set.of(second.key()));
         Files.delete(control(second));
         node.devices().refresh();
@@ -106,6 +111,25 @@ class MpsDaemonsTest {
         node.shell("mkdir site; echo up >site/control");
         assertThat(control(node.start(share(1, 500)))).hasContent("up");
         assertThat(control(node.start(share(2, 1_000)))).doesNotExist();
+    }
+
+    @Test
+    void aFaultOfTheSitesServerClosesOnlyTheGpusOfItsShares() throws IOException {
+        install(Files.readString(Path.of("src/test/resources/mps-stand-in.sh")));
+        node.shell("mkdir site; touch site/control site/client." + ProcessHandle.current().pid());
+        Started first = node.start(share(1, 500));
+        assertThat(node.devices().mps().faultedGpus()).isZero();
+        node.shell("touch site/fault");
+        node.restart();
+        node.devices()
+                .mps()
+                .adopt(first.key(), WorkerDirectory.of(root.resolve("workers"), first.key()));
+        Started other =
+                node.start(
+                        TestNode.order(
+                                2, JobSpec.named("x"), 1, new Allocation(0, 0, 0b01, 500, 0, 0)));
+        assertThat(control(other)).isEqualTo(root.resolve("mps/mps-0/control"));
+        assertThat(node.devices().mps().faultedGpus()).isEqualTo(0b10);
     }
 
     @Test
