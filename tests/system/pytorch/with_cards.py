@@ -14,17 +14,17 @@ from transformers import TrainingArguments
 CARDS = [int(card) for card in os.environ["CUDA_VISIBLE_DEVICES"].split(",")]
 
 
-def accelerate():
+def accelerate() -> str:
     state = PartialState()
     return f"{state.distributed_type.value}:{state.num_processes}"
 
 
-def transformers():
+def transformers() -> str:
     arguments = TrainingArguments(tempfile.mkdtemp(), report_to=[])
     return f"{arguments.n_gpu}x{arguments.world_size}"
 
 
-def lightning():
+def lightning() -> str:
     workers = int(os.environ["STOKER_WORLD_SIZE"])
     trainer = Trainer(accelerator="cuda", num_nodes=workers, logger=False, enable_checkpointing=False)
     if trainer.world_size == 1:
@@ -32,7 +32,7 @@ def lightning():
     return "joins" if trainer.strategy.cluster_environment.creates_processes_externally else "starts-ranks"
 
 
-def main():
+def main() -> None:
     init = dist.init_process_group
     card = types.SimpleNamespace(name="H100", major=9, minor=0, total_memory=80 << 30)
     answers = {

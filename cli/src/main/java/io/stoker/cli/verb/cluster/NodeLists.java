@@ -96,16 +96,20 @@ public final class NodeLists {
                                 .from("status.disk.freeMib")
                                 .onlyWide()
                                 .lastInCsv(),
-                        left("DRIVER", NodeLists::driver)
-                                .from("metadata.labels")
-                                .onlyWideUnless(node -> !driver(node).isEmpty())
-                                .lastInCsv(),
-                        left("REASON", NodeLists::reason)
-                                .from(
-                                        "status.drained",
-                                        "status.state",
-                                        "status.stateReason",
-                                        "status.drainReason")));
+                        driverColumn(),
+                        reasonColumn()));
+    }
+
+    private static Listing.Column<Node> driverColumn() {
+        return left("DRIVER", NodeLists::driver)
+                .from("metadata.labels")
+                .onlyWideUnless(node -> !driver(node).isEmpty())
+                .lastInCsv();
+    }
+
+    private static Listing.Column<Node> reasonColumn() {
+        return left("REASON", NodeLists::reason)
+                .from("status.drained", "status.state", "status.stateReason", "status.drainReason");
     }
 
     private static String reason(Node node) {
