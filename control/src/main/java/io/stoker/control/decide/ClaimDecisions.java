@@ -13,6 +13,7 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.event.Event;
+import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.feature.AutomaticHold;
@@ -382,6 +383,7 @@ public final class ClaimDecisions {
 
     private static boolean mayEnd(Event event) {
         return event instanceof Event.JobHeld
+                || event instanceof InputAwaited
                 || event instanceof PodEvent.JobReshaped
                 || event instanceof PowerEvent.PowerBudgetChanged
                 || event instanceof Event.JobFinished
