@@ -34,6 +34,8 @@ final class CardCheck implements Check {
                 && state.reservations().isEmpty()
                 && state.foreign().isEmpty()
                 && state.jobs().get(e.jobId()) instanceof Job job
+                // The spare of a lone worker never talks to it.
+                && e.workers().size() - job.spec().topology().spares() > 1
                 && job.attemptCount() == 1
                 && job.spec().time().deadlineAt() == 0) {
             for (Allocation worker : e.workers()) {
