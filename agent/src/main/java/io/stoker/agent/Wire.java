@@ -489,8 +489,8 @@ final class Wire {
                                         one.getRank(),
                                         one.getAddress(),
                                         one.getPort(),
-                                        one.getReplaces()))
-                        .toList());
+                                        one.getReplaces())).toList(),
+ m.getAddressesList().stream().map(one -> new Membership.Address(one.getRole(), one.getName(), one.getRank(), one.getHost(), one.getPort())).toList());
     }
 
     private static WorkerExited.Builder measured(MeasuredUse total) {

@@ -29,6 +29,7 @@ import java.util.SortedMap;
 /// @param labels free tags, in name order
 /// @param externalId an id of the submitter's own, unique in the cluster
 /// @param roles sub-groups with needs of their own, in rank order; empty when all workers are alike
+/// @param programs for each role what it has of its own; empty when roles differ only in needs
 /// @param topology which workers must or should be near each other
 /// @param elastic between which sizes the gang may grow and shrink
 /// @param checkpoint what a stop costs it
@@ -65,6 +66,7 @@ public record JobSpec(
         SortedMap<String, String> labels,
         Optional<String> externalId,
         List<Role> roles,
+        List<Role.Program> programs,
         TopologyRules topology,
         ElasticRules elastic,
         CheckpointRules checkpoint,
@@ -121,6 +123,7 @@ public record JobSpec(
                     Collections.emptySortedMap(),
                     Optional.empty(),
                     List.of(),
+                    List.of(),
                     TopologyRules.NONE,
                     ElasticRules.NONE,
                     CheckpointRules.NONE,
@@ -154,6 +157,10 @@ public record JobSpec(
         externalId = externalId.map(id -> requireText("task_id", id, 128));
         reservation = reservation.map(one -> requireText("reservation", one, 128));
         roles = List.copyOf(roles);
+        programs = List.copyOf(programs);
+        if (!programs.isEmpty()) {
+            Role.requirePrograms(roles, programs);
+        }
         inputs = List.copyOf(inputs);
         setupKey = setupKey.map(List::copyOf);
         if (!roles.isEmpty()) {
@@ -188,7 +195,7 @@ public record JobSpec(
                     "topology.spares: cannot be combined with roles, found %d of them"
                             .formatted(roles.size()));
         }
-        launch.requireFor(elastic.active(), roles);
+        launch.requireFor(elastic.active(), roles, programs);
         if (elastic.active() && topology.exclusive().isPresent()) {
             throw new IllegalArgumentException(
                     "topology.exclusive: cannot be combined with elastic, found %d to %d workers"

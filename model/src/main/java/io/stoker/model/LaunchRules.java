@@ -83,11 +83,11 @@ public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
         return launcher == Launcher.BATCH ? 1 : Math.max(1, gpus);
     }
 
-    void requireFor(boolean elastic, List<Role> roles) {
+    void requireFor(boolean elastic, List<Role> roles, List<Role.Program> programs) {
         if (roles.isEmpty() && !elastic) {
             return;
         }
-        long sizes = roles.stream().map(role -> role.worker().gpus().count()).distinct().count();
+        long sizes = Role.withoutOwnRun(roles, programs).stream().map(role -> role.worker().gpus().count()).distinct().count();
         if (launcher == Launcher.RANKS && ranksPerWorker == 0 && sizes > 1) {
             throw new IllegalArgumentException(
                     "ranksPerWorker: expected a number, because roles have different numbers of GPUs, found none");

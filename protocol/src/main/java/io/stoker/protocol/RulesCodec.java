@@ -17,6 +17,7 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.capacity.Level;
 import io.stoker.protocol.proto.DependencyCondition;
 import io.stoker.protocol.proto.DependencyKind;
+import io.stoker.protocol.proto.RoleProgram;
 import io.stoker.protocol.result.NamedResultCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,8 @@ final class RulesCodec {
                             .setWorkers(role.workers())
                             .setWorker(WordsCodec.encode(role.worker())));
         }
-        if (!spec.topology().isNone()) {
+        spec.programs().forEach(program -> message.addPrograms(encode(program)));
+if (!spec.topology().isNone()) {
             message.setTopology(encode(spec.topology()));
         }
         if (!spec.elastic().equals(ElasticRules.NONE)) {
@@ -69,11 +71,7 @@ final class RulesCodec {
         }
         spec.task().ifPresent(task -> message.setTask(ArrayCodec.encode(task)));
         if (!spec.launch().equals(LaunchRules.DEFAULT)) {
-            message.setLaunch(
-                    io.stoker.protocol.proto.LaunchRules.newBuilder()
-                            .setLauncher(encode(spec.launch().launcher()))
-                            .setRanksPerWorker(spec.launch().ranksPerWorker())
-                            .setImage(spec.launch().image()));
+            message.setLaunch(encode(spec.launch()));
         }
         message.addAllInputs(spec.inputs());
         if (!spec.failures().equals(FailureRules.NONE)) {
@@ -119,6 +117,11 @@ final class RulesCodec {
                             WordsCodec.decode(role.getWorker())));
         }
         spec.roles(roles);
+        List<Role.Program> programs = new ArrayList<>(message.getProgramsCount());
+        for (RoleProgram program : message.getProgramsList()) {
+            programs.add(decode(program));
+        }
+        spec.programs(programs);
         if (message.hasTopology()) {
             spec.topology(decode(message.getTopology()));
         }
@@ -157,11 +160,7 @@ final class RulesCodec {
             spec.task(Optional.of(ArrayCodec.decode(message.getTask())));
         }
         if (message.hasLaunch()) {
-            spec.launch(
-                    new LaunchRules(
-                            decode(message.getLaunch().getLauncher()),
-                            message.getLaunch().getRanksPerWorker(),
-                            message.getLaunch().getImage()));
+            spec.launch(decode(message.getLaunch()));
         }
         spec.inputs(message.getInputsList());
         if (message.hasFailures()) {
@@ -318,4 +317,33 @@ final class RulesCodec {
             case UNRECOGNIZED -> throw WordsCodec.unknown("level", level);
         };
     }
+
+
+    private static RoleProgram.Builder encode(Role.Program program) {
+        RoleProgram.Builder message = RoleProgram.newBuilder().setImage(program.image()).addAllPorts(program.ports()).setGroup(program.group()).setPrimary(program.primary());
+        program.run().ifPresent(run -> message.setRun(WordsCodec.encode(run)));
+        program.launch().ifPresent(launch -> message.setLaunch(encode(launch)));
+        program.maxRetries().ifPresent(message::setMaxRetries);
+        return message;
+    }
+
+    private static Role.Program decode(RoleProgram message) throws MalformedException {
+        return new Role.Program(
+                message.hasRun() ? Optional.of(WordsCodec.decode(message.getRun())) : Optional.empty(),
+                message.hasLaunch() ? Optional.of(decode(message.getLaunch())) : Optional.empty(),
+                message.getImage(),
+                message.getPortsList(),
+                message.hasMaxRetries() ? Optional.of(message.getMaxRetries()) : Optional.empty(),
+                message.getGroup(),
+                message.getPrimary());
+    }
+
+    private static io.stoker.protocol.proto.LaunchRules.Builder encode(LaunchRules launch) {
+        return io.stoker.protocol.proto.LaunchRules.newBuilder().setLauncher(encode(launch.launcher())).setRanksPerWorker(launch.ranksPerWorker()).setImage(launch.image());
+    }
+
+    private static LaunchRules decode(io.stoker.protocol.proto.LaunchRules message) throws MalformedException {
+        return new LaunchRules(decode(message.getLauncher()), message.getRanksPerWorker(), message.getImage());
+    }
+
 }

@@ -227,7 +227,7 @@ public final class WordsCodec {
         return ResourceCodec.decode(message);
     }
 
-    private static io.stoker.protocol.proto.Workload encode(Workload workload) {
+    static io.stoker.protocol.proto.Workload encode(Workload workload) {
         var message = io.stoker.protocol.proto.Workload.newBuilder();
         switch (workload) {
             case Workload.Exec(List<String> argv) ->

@@ -100,7 +100,7 @@ abstract class RandomJobs extends RandomValues {
                                     .roles(
                                             List.of(
                                                     new Role("server", 1, request()),
-                                                    new Role(text(1, 64), 2, request())))
+                                                    new Role(text(1, 64), 2, request()))).programs(draws.happens(0.5) ? List.of() : List.of(Role.Program.OF_JOB, program()))
                                     .build();
                     default ->
                             spec.withArray(
@@ -256,4 +256,17 @@ abstract class RandomJobs extends RandomValues {
             default -> new Workload.Builtin(text(0, 9), map());
         };
     }
+
+
+    private Role.Program program() {
+        return new Role.Program(
+                Optional.of(new Workload.Exec(List.of(text(1, 9)))),
+                Optional.of(new LaunchRules(LaunchRules.Launcher.RANKS, 2)).filter(_ -> draws.happens(0.5)),
+                text(0, 9),
+                list(3, () -> text(1, 9)),
+                Optional.of(0).filter(_ -> draws.happens(0.5)),
+                one(new Integer[] {0, 1, 2}),
+                draws.happens(0.5));
+    }
+
 }

@@ -3,6 +3,7 @@ package io.stoker.control.bounds;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.FailureRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Role;
 import io.stoker.model.Workload;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
@@ -37,11 +38,15 @@ public final class JobBytes {
                         + job.inputs().size()
                         + job.results().inputs().named().size() * 8L
                         + job.array().map(array -> array.ranges().size()).orElse(0);
+        long programs = 0;
+        for (Role.Program program : job.programs()) {
+            programs += ENTRY + program.run().map(JobBytes::of).orElse(0L) + program.image().length() + of(program.ports());
+        }
         for (FailureRules.Rule rule : job.failures().rules()) {
             entries += 1 + rule.exitCodes().size();
         }
         return JOB
-                + of(job.workload())
+                + of(job.workload()) + programs
                 + of(job.environment())
                 + of(job.privateVariables().encrypted())
                 + of(job.labels())

@@ -172,7 +172,8 @@ public final class RequiredFeature {
 
     private static ClusterFeature ofJobs(Command command) {
         for (JobSpec job : CarriedJobs.of(command)) {
-            if (!job.privateVariables().isEmpty()) {
+            if (!job.programs().isEmpty()) { return ClusterFeature.ROLE_PROGRAMS; }
+if (!job.privateVariables().isEmpty()) {
                 return ClusterFeature.PRIVATE_VARIABLES;
             }
             if (InputRules.of(job).none() || job.results().usesNames()) {

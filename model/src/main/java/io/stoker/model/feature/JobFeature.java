@@ -76,6 +76,7 @@ public enum JobFeature {
             "setup",
             variables(List.of(SetupCommand.VARIABLE), job -> SetupCommand.of(job).isPresent()),
             Capability.SETUP),
+    ROLE_PROGRAMS("roles", field(job -> !job.programs().isEmpty()), Capability.ROLE_PROGRAMS),
     SETUP_KEY("setupKey", field(job -> job.setupKey().isPresent()), Capability.SETUP_KEY),
     FRAMEWORK(
             "checkpoint.framework",

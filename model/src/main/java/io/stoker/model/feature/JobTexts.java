@@ -69,7 +69,7 @@ public final class JobTexts {
                                 var held,
                                 var labels,
                                 var externalId,
-                                var roles,
+                                var roles, var programs,
                                 var topology,
                                 var elastic,
                                 var checkpoint,
@@ -102,7 +102,7 @@ public final class JobTexts {
                 && held == job.held()
                 && Texts.sameNames(labels, job.labels())
                 && externalId.isPresent() == job.externalId().isPresent()
-                && Objects.equals(roles, job.roles())
+                && Objects.equals(roles, job.roles()) && Objects.equals(programs, job.programs())
                 && Objects.equals(topology, job.topology())
                 && Objects.equals(elastic, job.elastic())
                 && Objects.equals(checkpoint, job.checkpoint())

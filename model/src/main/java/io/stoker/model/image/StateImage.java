@@ -7,6 +7,7 @@ import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.command.Command;
 import io.stoker.model.cost.RateImage;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.generator.GeneratorSpec;
 import io.stoker.model.health.Reliability;
 import io.stoker.model.identity.Resource;
@@ -169,7 +170,7 @@ public record StateImage(
 
     private static JobSpec forPlanning(JobSpec job) {
         return job.toBuilder()
-                .workload(job.workload().blankedAs(NO_PROGRAM))
+                .workload(job.workload().blankedAs(NO_PROGRAM)).programs(RolePrograms.blanked(job, NO_PROGRAM))
                 .environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
                 .setupKey(Optional.empty())

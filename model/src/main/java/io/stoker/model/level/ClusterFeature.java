@@ -130,6 +130,7 @@ public enum ClusterFeature {
     FAILED_JOBS_RESUME(18, "requeues that resume failed jobs"),
     SETUP_KEYS(18, "jobs with setupKey"),
     SEALED_RESULTS(18),
+    ROLE_PROGRAMS(18, "roles with their own programs"),
     JOB_ACCOUNTS(18);
 
     private final int level;

@@ -10,6 +10,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.Checkpoints;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.Roster;
@@ -58,7 +59,7 @@ final class PrivateFields {
         return spec.toBuilder()
                 .workload(
                         spec.workload() instanceof Workload.Builtin own ? hidden(own) : NO_COMMAND)
-                .environment(Collections.emptySortedMap())
+                .programs(RolePrograms.blanked(spec, NO_COMMAND)).environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
                 .setupKey(Optional.empty())
                 .build();

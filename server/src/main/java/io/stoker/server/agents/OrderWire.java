@@ -173,10 +173,17 @@ final class OrderWire {
 
     private static GangMembership.Builder membership(Membership m) {
         return GangMembership.newBuilder()
+                .addAllAddresses(m.addresses().stream().map(OrderWire::address).toList())
                 .setGeneration(m.generation())
                 .setWidth(m.width())
                 .setMinWorkers(m.minWorkers())
                 .setGroup(m.group())
                 .setFinishing(m.finishing());
     }
+
+
+    private static GangMembership.Address address(Membership.Address one) {
+        return GangMembership.Address.newBuilder().setRole(one.role()).setName(one.name()).setRank(one.rank()).setHost(one.host()).setPort(one.port()).build();
+    }
+
 }

@@ -6,6 +6,7 @@ import io.stoker.model.edge.RetryLock;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.ServiceEvent;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.server.view.Views.Recorded;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ final class EventRing {
             JobSpec brief =
                     e.spec().toBuilder()
                             .workload(e.spec().workload().blankedAs(BLANK.workload()))
-                            .environment(BLANK.environment())
+                            .programs(RolePrograms.blanked(e.spec(), BLANK.workload())).environment(BLANK.environment())
                             .privateVariables(BLANK.privateVariables())
                             .setupKey(BLANK.setupKey())
                             .build();
