@@ -116,7 +116,7 @@ final class Workers {
     }
 
     void start(long now, AgentInput.StartOrdered ordered) {
-        Order.StartWorker order = ordered.order();
+        Order.StartWorker order = RoleJobs.ofWorker(ordered.order());
         WorkerKey key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
         // An agent that was frozen reads old orders: its node was given up, and the job runs
         // elsewhere.

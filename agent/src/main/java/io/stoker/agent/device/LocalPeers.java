@@ -63,7 +63,8 @@ final class LocalPeers {
 
     /// {@return the mask of the GPUs that the job may hold here while this worker runs}
     long reach(WorkerKey key, Order.StartWorker order) {
-        if (order.spec().elastic().active() || WorkerRetries.of(order.spec()).isPresent()) {
+        // The gang of a role names only its own workers, but weights may go to another role's GPUs.
+if (order.spec().elastic().active() || order.gang().membership().hasRoles() || WorkerRetries.of(order.spec()).isPresent()) {
             return -1;
         }
         long mask = order.allocation().gpuMask();

@@ -14,6 +14,7 @@ import java.util.List;
 /// @param nodePlace its node's place among the gang's nodes, from 0
 /// @param nodes the gang's nodes, each once, in the order of their first members
 /// @param role its role in the gang
+/// @param span its place among those that one `torchrun` spans, and their number
 public record GangPlace(
         int place,
         int workers,
@@ -21,7 +22,7 @@ public record GangPlace(
         int localWorkers,
         int nodePlace,
         List<String> nodes,
-        RolePlace role) {
+        RolePlace role, RolePlace span) {
 
     /// Where a worker is among those of its role. A gang without roles is of one role without a
     /// name, as PyTorch has it.
@@ -52,7 +53,7 @@ public record GangPlace(
         if (place >= gang.size()) {
             int workers = Math.max(order.spec().workers(), place + 1);
             RolePlace role = RolePlace.of(order.spec().roles(), place, workers);
-            return new GangPlace(place, workers, 0, 1, 0, List.of(nodeName), role);
+            return new GangPlace(place, workers, 0, 1, 0, List.of(nodeName), role, spanOf(order.spec(), place, workers));
         }
         String mine = gang.get(place);
         List<String> nodes = List.copyOf(new LinkedHashSet<>(gang));
@@ -67,6 +68,12 @@ public record GangPlace(
                 localWorkers,
                 nodes.indexOf(mine),
                 nodes,
-                RolePlace.of(order.spec().roles(), rank, width));
+                RolePlace.of(order.spec().roles(), rank, width), spanOf(order.spec(), rank, width));
+    }
+
+    private static RolePlace spanOf(JobSpec job, int rank, int workers) {
+        return job.programs().isEmpty()
+                ? new RolePlace("", rank, workers)
+                : new RolePlace("", RolePrograms.inSpanBelow(job, rank, rank), RolePrograms.inSpanBelow(job, rank, workers));
     }
 }

@@ -15,7 +15,7 @@ public final class GroupVariables {
     /// @param processes that a `torchrun` starts in the worker
     public static void put(Order.StartWorker order, int processes, Map<String, String> variables) {
         Membership gang = order.gang().membership();
-        if (gang.peers().isEmpty()) {
+        if (gang.peers().isEmpty() || gang.hasRoles()) {
             return;
         }
         int rank = order.gang().rankOf(order.allocation().rank());

@@ -21,15 +21,10 @@ public final class HostFile {
             throws IOException {
         JobSpec job = order.spec();
         List<String> hosts = order.gang().nodes();
-        List<Integer> gpusByRole =
-                job.roles().stream()
-                        .flatMap(role ->
-                                Collections.nCopies(role.workers(), role.worker().gpus().count())
-                                        .stream())
-                        .toList();
+        List<Membership.Peer> peers = order.gang().membership().peers();
         Map<String, Integer> slots = new LinkedHashMap<>();
         for (int i = 0; i < hosts.size(); i++) {
-            int gpus = i < gpusByRole.size() ? gpusByRole.get(i) : order.allocation().gpuCount();
+            int gpus = job.roles().isEmpty() ? order.allocation().gpuCount() : job.workerOf(peers.isEmpty() ? i : peers.get(i).rank()).gpus().count();
             slots.merge(
                     hosts.get(i),
                     gpus == 0 || MpiJob.is(job) ? job.launch().ranks(gpus) : gpus,

@@ -25,8 +25,8 @@ final class JaxVariables {
                 (host.contains(":") ? "[" + host + "]" : host) + ":" + order.gang().masterPort());
         variables.put("SLURM_JOB_ID", Long.toString(order.jobId()));
         variables.put("SLURM_STEP_NODELIST", HostList.of(place.nodes()));
-        variables.put("SLURM_NTASKS", Integer.toString(place.workers() * ranks));
-        variables.put("SLURM_PROCID", Integer.toString(place.place() * ranks + index));
+        variables.put("SLURM_NTASKS", Integer.toString(place.span().workers() * ranks));
+        variables.put("SLURM_PROCID", Integer.toString(place.span().place() * ranks + index));
         variables.put("SLURM_LOCALID", Integer.toString(index));
         int gpus = order.allocation().gpuCount();
         int first = index * gpus / ranks;

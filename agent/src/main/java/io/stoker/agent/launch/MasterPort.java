@@ -18,9 +18,11 @@ public final class MasterPort {
         private static final long serialVersionUID = 1;
 
         Taken(int port) {
-            super(
-                    "port %d, the job's MASTER_PORT, is used by another program on this node; the next attempt gets another port"
-                            .formatted(port));
+            this(port, "MASTER_PORT");
+        }
+
+        Taken(int port, String name) {
+            super("port %d, the job's %s, is used by another program on this node; the next attempt gets another port".formatted(port, name));
         }
     }
 
@@ -33,6 +35,11 @@ public final class MasterPort {
     /// nobody else was told}
     public static Order.StartWorker settle(Order.StartWorker order) throws Taken {
         Order.Gang gang = order.gang();
+        for (Membership.Address own : gang.membership().addresses()) {
+            if (own.rank() == gang.rankOf(order.allocation().rank()) && !free(own.port())) {
+                throw new Taken(own.port(), "port " + own.name());
+            }
+        }
         boolean meets =
                 gang.masterPort() > 0
                         && gang.placeOf(order.allocation().rank()) == 0

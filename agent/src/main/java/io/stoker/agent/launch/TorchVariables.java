@@ -55,7 +55,7 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
     /// Adds what all ranks of the worker have in common.
     public void common(Map<String, String> variables) {
         meeting(variables);
-        put(variables, "WORLD_SIZE", place.workers() * ranks);
+        put(variables, "WORLD_SIZE", place.span().workers() * ranks);
         put(variables, "LOCAL_WORLD_SIZE", (devices ? 1 : place.localWorkers()) * ranks);
         put(variables, "GROUP_RANK", place.nodePlace());
         put(variables, "ROLE_WORLD_SIZE", place.role().workers() * ranks);
@@ -79,7 +79,7 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
     /// @param index its index in the worker, from 0
     public SortedMap<String, String> ofRank(int index) {
         SortedMap<String, String> variables = new TreeMap<>();
-        put(variables, "RANK", place.place() * ranks + index);
+        put(variables, "RANK", place.span().place() * ranks + index);
         put(variables, "LOCAL_RANK", (devices ? 0 : place.localPlace() * ranks) + index);
         put(variables, "ROLE_RANK", place.role().place() * ranks + index);
         if (JobFeature.JAX.usedBy(order.spec())) {
@@ -98,8 +98,8 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
         int port = order.gang().masterPort();
         put(variables, "PET_NPROC_PER_NODE", processes);
         if (!elastic.active()) {
-            put(variables, "PET_NNODES", place.workers());
-            put(variables, "PET_NODE_RANK", place.place());
+            put(variables, "PET_NNODES", place.span().workers());
+            put(variables, "PET_NODE_RANK", place.span().place());
             variables.put("PET_MASTER_ADDR", address);
             put(variables, "PET_MASTER_PORT", port);
             return;

@@ -220,7 +220,8 @@ public record WorkerEnvironment(
             variables.put("STOKER_ROLE_RANK", Integer.toString(place.role().place()));
             variables.put("STOKER_ROLE_SIZE", Integer.toString(place.role().workers()));
         }
-        variables.put("STOKER_TOPOLOGY_BLOCK", location.get().block());
+        RoleVariables.put(order, variables);
+variables.put("STOKER_TOPOLOGY_BLOCK", location.get().block());
         variables.put("STOKER_TOPOLOGY_RACK", location.get().rack());
         spec.task()
                 .ifPresent(task -> {
@@ -352,7 +353,7 @@ public record WorkerEnvironment(
             GangPlace place = GangPlace.of(order, nodeName);
             TorchVariables torch = torch(order, place, each);
             for (int i = 0; i < each; i++) {
-                ranks.put(place.place() * each + i, torch.ofRank(i));
+                ranks.put(place.span().place() * each + i, torch.ofRank(i));
             }
         }
         return ranks;

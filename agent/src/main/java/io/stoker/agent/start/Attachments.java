@@ -37,7 +37,7 @@ public final class Attachments {
         Interactive asked = Interactive.of(order.spec().labels());
         Map<String, Long> note = new TreeMap<>();
         for (String name : asked.ports()) {
-            int port = FreePorts.next();
+            int port = RoleVariables.ownPort(order, name).orElseGet(FreePorts::next);
             note.put(name, (long) port);
             variables.put("STOKER_PORT_" + name.toUpperCase(Locale.ROOT), Integer.toString(port));
             variables.putIfAbsent("PORT", Integer.toString(port));

@@ -96,7 +96,7 @@ final class NetworkSteps {
 
         private static boolean maySpanNodes(Order.StartWorker order) {
             return order.gang().nodes().stream().distinct().count() > 1
-                    || order.spec().elastic().active()
+                    || order.spec().elastic().active() || order.gang().membership().hasRoles()
                     || WorkerRetries.of(order.spec()).isPresent();
         }
 

@@ -30,6 +30,9 @@ import java.util.stream.IntStream;
 /// Under `retries.scope: worker` any member may leave, so `rank` can change, and the line also has
 /// the rest of the [Membership].
 ///
+/// Where roles have programs, the gang is the workers of this worker's program, and `addresses` has
+/// the ports of all roles, as `{"server":{"http":["10.0.0.2:20731"]}}`.
+///
 /// Safe for use by several threads.
 public final class GangFile {
 
@@ -98,28 +101,23 @@ public final class GangFile {
         WorkerDirectory directory = WorkerDirectory.of(workers, key);
         Files.writeString(directory.knownGang(), json(gang, key.rank()));
         if (!gang.membership().peers().isEmpty()) {
-            directory.replaceableRank(gang.rankOf(key.rank()));
+            directory.replaceableRank(gang.membership().hasRoles() ? gang.placeOf(key.rank()) : gang.rankOf(key.rank()));
         }
     }
 
     private static String json(Order.Gang gang, int rank) {
-        String nodes =
-                gang.nodes().stream()
-                        .map(name -> "\"" + name + "\"")
-                        .collect(Collectors.joining(","));
+        
         String members =
                 IntStream.range(0, gang.nodes().size())
                         .map(place -> gang.ranks().isEmpty() ? place : gang.ranks().get(place))
                         .mapToObj(Integer::toString)
                         .collect(Collectors.joining(","));
-        return "{\"rank\":%d,\"worldSize\":%d,\"member\":%d,\"members\":[%s],\"nodes\":[%s],\"masterAddress\":\"%s\",\"masterPort\":%d,%s}%n"
+        return "{\"rank\":%d,\"worldSize\":%d,\"member\":%d,\"members\":[%s],\"nodes\":%s,\"masterAddress\":\"%s\",\"masterPort\":%d,%s}%n"
                 .formatted(
                         gang.placeOf(rank),
                         gang.nodes().size(),
                         rank,
-                        members,
-                        nodes,
-                        gang.masterAddress(),
+                        members, array(gang.nodes()), gang.masterAddress(),
                         gang.masterPort(),
                         json(gang.membership()));
     }
@@ -128,6 +126,9 @@ public final class GangFile {
         String generation = "\"generation\":" + membership.generation();
         if (membership.peers().isEmpty()) {
             return generation;
+        }
+        if (membership.hasRoles()) {
+            return generation + ",\"addresses\":" + object(membership.addressesByRole(), ports -> object(ports, GangFile::array));
         }
         return "%s,\"minWorkers\":%d,\"group\":%d,\"finishing\":%b,\"peers\":[%s]"
                 .formatted(
@@ -145,4 +146,16 @@ public final class GangFile {
                 .formatted(
                         peer.member(), peer.rank(), peer.address(), peer.port(), peer.replaces());
     }
+
+
+    private static <T> String object(Map<String, T> entries, Function<T, String> value) {
+        return entries.entrySet().stream()
+                .map(one -> "\"" + one.getKey() + "\":" + value.apply(one.getValue()))
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    private static String array(List<String> texts) {
+        return texts.stream().map(text -> "\"" + text + "\"").collect(Collectors.joining(",", "[", "]"));
+    }
+
 }

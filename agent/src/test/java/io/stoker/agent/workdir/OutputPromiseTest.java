@@ -18,7 +18,7 @@ class OutputPromiseTest {
     @TempDir Path folder;
 
     private WorkerExit end(int rank, String... promised) {
-        return OutputPromise.of(new ResultRules(List.of(promised), 0), folder, rank).check();
+        return OutputPromise.of(new ResultRules(List.of(promised), 0), folder, rank, 0).check();
     }
 
     @Test

@@ -144,7 +144,21 @@ public record JobSpecification(
             long scratchMib,
             long powerWatts,
             @Doc("holds in addition to the job's") @Nullable String nodeSelector,
-            @Doc("named resources") Map<String, Long> requests) {}
+            @Doc("named resources") Map<String, Long> requests,
+            @Doc("null where the job's roles differ only in their needs") @Nullable RoleProgram program) {}
+
+    /// What is null or empty is as in the job.
+    public record RoleProgram(
+            @Nullable Workload workload,
+            @Doc("null for other users") @Nullable String setup,
+            @Nullable String image,
+            @Doc("in addition to the job's; empty for other users") Map<String, String> env,
+            List<String> ports,
+            @Nullable String launcher,
+            @Nullable Integer ranksPerWorker,
+            @Nullable Integer maxRetries,
+            @Doc("how many workers restart together; 0 when the whole job does") int restartGroup,
+            boolean primary) {}
 
     public record RoleGpus(
             int count,

@@ -148,7 +148,23 @@ public record JobSubmission(
             @Quantity @Nullable Object power,
             @Nullable Resources resources,
             @Doc("holds in addition to the job's") @Nullable Object nodeSelector,
-            @Nullable Map<String, Long> requests) {}
+            @Nullable Map<String, Long> requests,
+            @AnyOf({String.class, String[].class}) @Nullable Object run,
+            @Nullable List<String> args,
+            @AnyOf({String.class, String[].class}) @Nullable Object setup,
+            @Nullable String image,
+            @Doc("in addition to the job's") @Nullable Map<String, String> env,
+            @Nullable List<String> ports,
+            @Values({"torchrun", "ranks", "exec", "jax"}) @Nullable String launcher,
+            @AnyOf({String.class, Integer.class}) @Nullable Object ranksPerWorker,
+            @AnyOf({String.class, Integer.class}) @Nullable Object ranksPerNode,
+            @AnyOf({Integer.class, RoleRetries.class}) @Nullable Object retries,
+            @Doc("the job ends when its primary roles have") @Nullable Boolean primary) {}
+
+    public record RoleRetries(
+            @Nullable Integer max,
+            @Values({"gang", "worker"}) @Nullable String scope,
+            @Nullable Integer group) {}
 
     public record MapInputs(
             @AnyOf({String.class, String[].class}) Object inputs, @Nullable String output) {}

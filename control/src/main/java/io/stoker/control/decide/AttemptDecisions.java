@@ -171,26 +171,25 @@ final class AttemptDecisions {
             }
         }
         events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), exit));
-        if (goesOn
-                && (attempt.exited() + 1 < attempt.size() || !attempt.roster().open().isEmpty())) {
-            if (leads(worker)) {
-                if (!begun) {
-                    events.add(new Event.JobStarted(job.id(), attempt.number()));
-                }
-                events.addAll(JobEnds.endAttempt(job, attempt, Cause.SUCCESS, ""));
-                events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
-                JobEnds.finish(job.id(), JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
-            }
+        boolean othersRun = attempt.exited() + 1 < attempt.size() || !attempt.roster().open().isEmpty();
+        if (goesOn && othersRun && !leads(worker) && !RoleRules.isLastPrimary(worker)) {
             return;
         }
         Worker worst =
                 goesOn && !leads(worker) ? FailureDecisions.worst(attempt, worker, exit) : worker;
         WorkerExit end = worst.exit() == null ? exit : worst.exit();
-        if (end.cause() == Cause.SUCCESS) {
+        if (end.cause() != Cause.SUCCESS) {
+            fail(state, at, worker, worst, end, events);
+        } else if (othersRun) {
+            if (!begun) {
+                events.add(new Event.JobStarted(job.id(), attempt.number()));
+            }
+            events.addAll(JobEnds.endAttempt(job, attempt, Cause.SUCCESS, ""));
+            events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
+            JobEnds.finish(job.id(), JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
+        } else {
             complete(job, attempt, events);
-            return;
         }
-        fail(state, at, worker, worst, end, events);
     }
 
     /// @param worst the worker whose exit `end` speaks for the gang
@@ -203,13 +202,10 @@ final class AttemptDecisions {
             List<Event> events) {
         Job job = worker.job();
         Attempt attempt = worker.attempt();
-        String message =
-                attempt.size() == 1
-                        ? end.message()
-                        : ReasonText.ofRank(attempt.roster().rankOf(worst.rank()), end.message());
+        String message = attempt.size() == 1 ? end.message() : ReasonText.ofRank(worst.gangRank(), end.message());
         var failure =
                 FailureDecisions.judge(
-                        state, at, attempt, end, message, worst.allocation().nodeId());
+                        state, at, attempt, end, message, worst.allocation().nodeId(), RoleRules.maxRetries(at, worst));
         events.add(
                 new Event.AttemptEnded(
                         job.id(),

@@ -53,7 +53,7 @@ final class FailureDecisions {
         Worker worst = last;
         int code = exit.code();
         for (Worker worker : attempt.workers()) {
-            if (!worker.left() && worker.exit() != null && worker.exit().code() > code) {
+            if (!worker.left() && worker.exit() != null && worker.exit().code() > code && worker.awaited()) {
                 worst = worker;
                 code = worker.exit().code();
             }
@@ -65,14 +65,14 @@ final class FailureDecisions {
     record Failure(Cause cause, String message, List<Event> consequences) {}
 
     /// Decides whether a failure of a live attempt is the job's or a node's.
+    ///
+    /// @param maxRetries the job's, or those of the role that failed
     static Failure judge(
             ClusterState state,
             long at,
             Attempt attempt,
             WorkerExit exit,
-            String message,
-            int nodeId) {
-        Job job = attempt.job();
+            String message, int nodeId, int maxRetries) { Job job = attempt.job();
         var events = new ArrayList<Event>();
         if (mayTryElsewhere(attempt, exit) && StartRefusals.add(state, at, job, nodeId, events)) {
             tryElsewhere(state, job, nodeId, events);
@@ -96,8 +96,7 @@ final class FailureDecisions {
                     events);
             return new Failure(Cause.NODE, why, events);
         }
-        after(state, at, job, exit, message, nodeId, events);
-        return new Failure(exit.cause(), message, events);
+        after(state, at, job, exit, message, nodeId, maxRetries, events); return new Failure(exit.cause(), message, events);
     }
 
     /// A gang that must not run again after a node's failure may have begun on its other nodes.
@@ -129,8 +128,11 @@ final class FailureDecisions {
             Job job,
             WorkerExit exit,
             String message,
-            int nodeId,
-            List<Event> events) {
+            int nodeId, List<Event> events) {
+        after(state, at, job, exit, message, nodeId, job.spec().retries().maxRetries(), events);
+    }
+
+    private static void after(ClusterState state, long at, Job job, WorkerExit exit, String message, int nodeId, int maxRetries, List<Event> events) {
         if (exit.cause() == Cause.REQUEUED) {
             OwnWish.again(job, at, exit.code(), events);
             return;
@@ -166,7 +168,7 @@ final class FailureDecisions {
                 events.add(new Event.JobHeld(job.id(), AutomaticHold.FAILURE_RULE + word(exit)));
             }
             case RETRY, AVOID_NODE, IGNORE ->
-                    again(state, at, job, exit, message, nodeId, avoided, events);
+                    again(state, at, job, exit, message, nodeId, avoided, maxRetries, events);
         }
     }
 
@@ -223,8 +225,7 @@ final class FailureDecisions {
             WorkerExit exit,
             String message,
             int nodeId,
-            int avoided,
-            List<Event> events) {
+            int avoided, int maxRetries, List<Event> events) {
         if (exit.cause().blame() == Cause.Blame.INFRASTRUCTURE) {
             long pauseMillis = pauseMillis(job, at);
             long until = pauseMillis == 0 ? 0 : at + pauseMillis;
@@ -241,7 +242,7 @@ final class FailureDecisions {
         }
         long window = job.spec().failures().windowMillis();
         int before = window > 0 && at - job.retriesSince() >= window ? 0 : job.retries();
-        if (before >= job.spec().retries().maxRetries() || OwnWish.isLast(job, exit)) {
+        if (before >= maxRetries || OwnWish.isLast(job, exit)) {
             JobEnds.finish(job.id(), JobState.FAILED, exit.cause(), exit.code(), message, events);
             return;
         }
@@ -395,7 +396,7 @@ final class FailureDecisions {
         }
         int nodeId = attempt.size() == 1 ? attempt.members().getFirst().allocation().nodeId() : -1;
         var exit = new WorkerExit(0, Cause.HANG, c.message());
-        Failure failure = judge(state, c.at(), attempt, exit, c.message(), nodeId);
+        Failure failure = judge(state, c.at(), attempt, exit, c.message(), nodeId, job.spec().retries().maxRetries());
         var events =
                 new ArrayList<>(
                         JobEnds.endAttempt(job, attempt, failure.cause(), failure.message()));

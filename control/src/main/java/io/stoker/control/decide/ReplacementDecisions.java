@@ -119,10 +119,7 @@ public final class ReplacementDecisions {
                     .filter(place ->
                             state.rules()
                                     .exclusions(
-                                            growth(
-                                                    state,
-                                                    attempt,
-                                                    1,
+                                            growth(state, attempt, c.members().getFirst(), 1,
                                                     Math.max(c.at(), state.lastAt())))
                                     .reason(attempt.job().spec(), List.of(place))
                                     .isEmpty())
@@ -201,7 +198,7 @@ public final class ReplacementDecisions {
             return Optional.of("the gang holds other places now");
         }
         if (!c.places().stream()
-                .allMatch(one -> PlaceShape.answers(attempt.job().spec().worker(), one))) {
+                .allMatch(one -> PlaceShape.answers(needs(attempt, c.members().getFirst()), one))) {
             return Optional.of("a place is not what was asked for");
         }
         List<Allocation> held =
@@ -213,10 +210,7 @@ public final class ReplacementDecisions {
             return Optional.of("the place is kept for another job");
         }
         Run run =
-                growth(
-                        state,
-                        attempt,
-                        c.places().size() - held.size(),
+                growth(state, attempt, c.members().getFirst(), c.places().size() - held.size(),
                         Math.max(c.at(), state.lastAt()));
         Optional<String> limit =
                 run.places() > 0
@@ -229,9 +223,15 @@ public final class ReplacementDecisions {
         return refusal;
     }
 
-    public static Run growth(ClusterState state, Attempt attempt, int workers, long at) {
-        return Run.growth(
-                state.scheduling().running().find(attempt.epoch()).orElseThrow(), workers, at);
+    /// {@return what the successor of a member needs}
+    public static WorkerRequest needs(Attempt attempt, int member) {
+        return attempt.job().spec().workerOf(attempt.roster().rankOf(member));
+    }
+
+    /// {@return the start of so many successors like that of a member}
+    public static Run growth(ClusterState state, Attempt attempt, int member, int workers, long at) {
+        Run run = Run.growth(state.scheduling().running().find(attempt.epoch()).orElseThrow(), workers, at);
+        return run.withSpec(RolePrograms.narrowed(run.spec(), attempt.roster().rankOf(member), Math.max(1, workers)));
     }
 
     /// {@return those of the members that have exited and whose places the gang still holds}
@@ -251,8 +251,7 @@ public final class ReplacementDecisions {
         if (!move) {
             return open.stream().filter(one -> !one.isPlaced()).map(Replacement::member).toList();
         }
-        if (!open.isEmpty()
-                || attempt.startedAt() == 0
+        if (!open.isEmpty() || attempt.hasPrograms() || attempt.startedAt() == 0
                 || attempt.exited() > 0
                 || attempt.roster().isWaiting()
                 || WorkerLoss.isAtLimit(attempt)) {
@@ -267,8 +266,7 @@ public final class ReplacementDecisions {
 
     /// {@return whether the report that a member has joined would change the state}
     public static boolean awaitsJoinReport(Attempt attempt, int member) {
-        return attempt.hasWorker(member)
-                && attempt.at(member).state() == WorkerState.RUNNING
+        return attempt.hasWorker(member) && !attempt.hasPrograms() && attempt.at(member).state() == WorkerState.RUNNING
                 && !(attempt.roster().reportsJoins() && attempt.roster().hasJoined(member));
     }
 
@@ -312,9 +310,8 @@ public final class ReplacementDecisions {
                 "job %d keeps its workers on node %d".formatted(attempt.job().id(), nodeId));
     }
 
-    /// {@return whether a gang can neither go on nor finish without its open replacements}
-    public static boolean isStalled(Attempt attempt) {
-        return attempt.roster().isWaiting() || attempt.exited() > 0;
+    /// {@return whether a gang can neither go on nor finish without an open replacement}
+    public static boolean isStalled(Attempt attempt, Replacement one) { return attempt.hasPrograms() ? RoleRules.needs(attempt, one) : attempt.roster().isWaiting() || attempt.exited() > 0;
     }
 
     private static Decision expire(ClusterState state, Attempt attempt, ExpireReplacement c) {
@@ -325,11 +322,11 @@ public final class ReplacementDecisions {
         var events = new ArrayList<Event>();
         var exit = new WorkerExit(0, one.isPlaced() ? Cause.HANG : Cause.NODE, c.reason());
         Optional<WorkerExit> end = Optional.empty();
-        if (isStalled(attempt) && !one.isMove()) {
+        if (isStalled(attempt, one) && !one.isMove()) {
             end = Optional.of(exit);
         } else if (one.isPlaced()) {
             end = WorkerLoss.decide(state, List.of(attempt.at(one.successor())), exit, events);
-        } else if (state.policy().elastic() && !attempt.isStoppingInGroupOf(c.member())) {
+        } else if (state.policy().elastic() && !attempt.hasPrograms() && !attempt.isStoppingInGroupOf(c.member())) {
             events.addAll(
                     ReplacementProgress.cancel(
                             attempt,

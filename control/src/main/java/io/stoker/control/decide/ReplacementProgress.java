@@ -119,7 +119,7 @@ final class ReplacementProgress {
         if (joined && !(one.isMove() && old.exited())) {
             return joined(attempt, one, state.lastAt());
         }
-        if (attempt.exited() > 0 && (one.isMove() || mayFinishSmaller(attempt))) {
+        if (attempt.exited() > 0 && !attempt.hasPrograms() && (one.isMove() || mayFinishSmaller(attempt))) {
             return cancel(attempt, List.of(one), state.lastAt(), "the job is finishing");
         }
         boolean useless =
@@ -191,6 +191,6 @@ final class ReplacementProgress {
         if (endsWait && roster.isWaiting()) {
             workerMillis += (at - roster.waits().getLast().fromAt()) * attempt.width();
         }
-        return one.closed(at, LostWork.gpuMillis(attempt.job().spec().gpuMilliOf(1), workerMillis));
+        return one.closed(at, LostWork.gpuMillis(attempt.job().spec().workerOf(one.rank()).gpuMilli(), workerMillis));
     }
 }

@@ -78,6 +78,9 @@ public final class WorkerLoss {
             return Optional.of(exit);
         }
         var loss = new WorkerLoss(state.lastAt(), victims, exit);
+        if (attempt.hasPrograms() && loss.victims.stream().anyMatch(one -> one.program().group() == 0)) {
+            return Optional.of(exit);
+        }
         if (!loss.failed.isEmpty()) {
             if (!loss.isRetried()) {
                 return Optional.of(exit);
@@ -140,13 +143,18 @@ public final class WorkerLoss {
     }
 
     private Optional<String> obstacle() {
-        if (attempt.exited() > 0) {
+        if (attempt.exited() > 0 && (!attempt.hasPrograms() || attempt.workers().stream().anyMatch(this::hasFinishedInFailedGroup))) {
             return Optional.of("another worker has already finished");
         }
-        if (attempt.workers().stream().noneMatch(this::survives)) {
+        boolean counted = exit.cause().blame() == Cause.Blame.JOB;
+        if (counted && failed.values().stream().anyMatch(one -> RoleRules.hasUsedRestarts(at, one))) {
+            return Optional.of("its role's retries are used up");
+        }
+        // A role's program starts afresh, and needs no state from the others.
+        if (attempt.workers().stream().noneMatch(attempt.hasPrograms() ? this::staysMember : this::survives)) {
             return Optional.of("no other worker has the program's state");
         }
-        if (failed.values().stream().anyMatch(one -> failures(one) >= MAX_FAILURES)) {
+        if (failed.values().stream().filter(one -> !counted || one.program().maxRetries().isEmpty()).anyMatch(one -> failures(one) >= MAX_FAILURES)) {
             return Optional.of(MAX_FAILURES + " replacements in a row have failed");
         }
         return isAtLimit(attempt)
@@ -158,6 +166,14 @@ public final class WorkerLoss {
     static boolean isAtLimit(Attempt attempt) {
         return attempt.roster().closed().size() + attempt.roster().open().size()
                 >= Roster.MAX_REPLACEMENTS;
+    }
+
+    private boolean hasFinishedInFailedGroup(Worker worker) {
+        return worker.exited() && !worker.left() && !staysMember(worker);
+    }
+
+    private boolean staysMember(Worker worker) {
+        return !worker.left() && !failed.containsKey(attempt.groupOf(worker.rank()));
     }
 
     private boolean survives(Worker worker) {
@@ -233,6 +249,11 @@ public final class WorkerLoss {
                 attempt.size() - lost < WorkerRetries.minWorkers(job.spec())
                         ? attempt.size()
                         : lost;
+        JobSpec spec = job.spec();
+        long allMilli = attempt.hasPrograms() ? spec.totalGpuMilli() : spec.gpuMilliOf(attempt.size());
+        long idleMilli = attempt.hasPrograms()
+                ? failed.values().stream().mapToLong(one -> one.program().group() * (long) spec.workerOf(one.gangRank()).gpuMilli()).sum()
+                : spec.gpuMilliOf(idle);
         return new Event.RecoveryChosen(
                 job.id(),
                 attempt.epoch(),
@@ -240,18 +261,16 @@ public final class WorkerLoss {
                         Recovery.Strategy.REPLACE,
                         List.of(
                                 option(
-                                        Recovery.Strategy.RESTART,
-                                        attempt.size(),
+                                        Recovery.Strategy.RESTART, allMilli,
                                         restartLossMillis(attempt, at)),
                                 option(
-                                        Recovery.Strategy.REPLACE,
-                                        idle,
+                                        Recovery.Strategy.REPLACE, idleMilli,
                                         job.spec().checkpoint().restartMillis()))));
     }
 
-    private Recovery.Option option(Recovery.Strategy strategy, int workers, long millis) {
+    private static Recovery.Option option(Recovery.Strategy strategy, long gpuMilli, long millis) {
         return new Recovery.Option(
-                strategy, LostWork.gpuMillis(job.spec().gpuMilliOf(workers), millis) / 1_000);
+                strategy, LostWork.gpuMillis(gpuMilli, millis) / 1_000);
     }
 
     /// {@return the time that a restart would lose now: the unsaved work and the restart itself}

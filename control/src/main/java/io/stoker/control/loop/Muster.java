@@ -26,11 +26,12 @@ import java.util.Set;
 /// from.
 ///
 /// @param afterMoves the gang as the new workers of a move see it
-record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, long refusedStarts) {
+/// @param bySpan where roles have programs, the gang of each program
+record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> bySpan, Order.Recovery recovery, long refusedStarts) {
 
     private static final Order.Gang NOBODY = new Order.Gang(List.of(), "", 0);
 
-    static final Muster NONE = new Muster(NOBODY, NOBODY, Order.Recovery.NONE, 0);
+    static final Muster NONE = new Muster(NOBODY, NOBODY, Map.of(), Order.Recovery.NONE, 0);
 
     /// Ports for rank 0 to listen on: below the kernel's ephemeral range (32768), above the
     /// registered ones in common use. Two gangs on one node get the same port only 12,000 epochs
@@ -45,6 +46,9 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
 
     static Muster of(ClusterState state, Attempt attempt) {
         List<Worker> members = attempt.resizedAt() == 0 ? attempt.workers() : attempt.members();
+        if (attempt.hasPrograms()) {
+            return ofPrograms(state, attempt, members);
+        }
         Membership membership = membership(state, attempt);
         Order.Gang gang = gang(state, members, membership);
         Roster roster = attempt.roster();
@@ -61,7 +65,31 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
                                         .toList(),
                                 membership);
         return new Muster(
-                gang, afterMoves, recovery(state, attempt.job(), attempt), refusedStarts(attempt));
+                gang, afterMoves, Map.of(), recovery(state, attempt.job(), attempt), refusedStarts(attempt));
+    }
+
+    private static Muster ofPrograms(ClusterState state, Attempt attempt, List<Worker> members) {
+        JobSpec job = attempt.job().spec();
+        var spans = new TreeMap<Integer, List<Worker>>();
+        var addresses = new ArrayList<Membership.Address>();
+        List<List<String>> ports = IntStream.range(0, job.roles().size()).mapToObj(role -> RolePrograms.ports(job, role)).toList();
+        for (Worker worker : members) {
+            int rank = worker.gangRank();
+            spans.computeIfAbsent(RolePrograms.spanOf(job, rank), _ -> new ArrayList<>()).add(worker);
+            int role = RolePrograms.indexOf(job, rank);
+            List<String> names = ports.get(role);
+            for (int i = 0; i < names.size(); i++) {
+                addresses.add(new Membership.Address(job.roles().get(role).name(), names.get(i), rank, addressOf(state, worker), rolePort(worker, i + 1)));
+            }
+        }
+        List<Membership.Address> shared = List.copyOf(addresses);
+        var gangs = new TreeMap<Integer, Order.Gang>();
+        spans.forEach((span, own) ->
+                gangs.put(span, gang(state, own,
+                        new Membership(attempt.generation(), job.workers(), 0, 0, false, own.stream().map(one -> peer(state, one)).toList(), shared))));
+        // A worker that has left may be the last of its program, and learns that it is no member.
+        Order.Gang any = gangs.firstEntry().getValue();
+        return new Muster(any, any, gangs, recovery(state, attempt.job(), attempt), refusedStarts(attempt));
     }
 
     /// The state keeps only the last attempts. The older ones count as restarts if any has started.
@@ -78,6 +106,9 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
     }
 
     Order.Gang seenBy(Worker worker) {
+        if (!bySpan.isEmpty()) {
+            return bySpan.getOrDefault(RolePrograms.spanOf(worker.job().spec(), worker.gangRank()), gang);
+        }
         return worker.attempt().isIncoming(worker.rank()) ? afterMoves : gang;
     }
 
@@ -104,14 +135,7 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
         var peers = new ArrayList<Membership.Peer>(attempt.size());
         for (Worker worker : attempt.workers()) {
             if (!worker.left()) {
-                Roster.Joiner entry = attempt.roster().entry(worker.rank());
-                peers.add(
-                        new Membership.Peer(
-                                worker.rank(),
-                                entry.rank(),
-                                addressOf(state, worker),
-                                portOf(worker),
-                                entry.replaces()));
+                peers.add(peer(state, worker));
             }
         }
         peers.sort(Comparator.comparingInt(Membership.Peer::rank));
@@ -124,16 +148,29 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
                 peers);
     }
 
+    private static Membership.Peer peer(ClusterState state, Worker worker) {
+        Roster.Joiner entry = worker.attempt().roster().entry(worker.rank());
+        return new Membership.Peer(worker.rank(), entry.rank(), addressOf(state, worker), portOf(worker), entry.replaces());
+    }
+
     private static String addressOf(ClusterState state, Worker worker) {
         Node host = state.node(worker.allocation().nodeId());
         return host == null ? "" : host.spec().address();
     }
 
     private static int portOf(Worker worker) {
-        return GANG_PORT_FIRST
-                + (int)
-                        ((worker.attempt().epoch() + worker.rank() * MEMBER_PORT_STEP)
-                                % GANG_PORTS);
+        return worker.attempt().hasPrograms() ? rolePort(worker, 0) : port(worker, worker.rank());
+    }
+
+    /// By rank, so that a server which restarts on its node keeps its address.
+    ///
+    /// @param slot 0 for the port on which its program meets, then its named ports
+    private static int rolePort(Worker worker, int slot) {
+        return port(worker, worker.gangRank() * (Interactive.MAX_PORTS + 1) + slot);
+    }
+
+    private static int port(Worker worker, int number) {
+        return GANG_PORT_FIRST + (int) ((worker.attempt().epoch() + number * MEMBER_PORT_STEP) % GANG_PORTS);
     }
 
     private static String nameOf(ClusterState state, int nodeId) {
@@ -185,8 +222,7 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, l
     /// for the faults that hit all replicas at once. A gang that has failed as a whole may have no
     /// such survivors.
     private static boolean outlivesNodes(Attempt attempt) {
-        return attempt.workerRetries().filter(rules -> rules.group() < attempt.size()).isPresent()
-                && attempt.job().maySave()
+        return attempt.workerRetries().filter(rules -> rules.group() < attempt.size()).isPresent() && !attempt.hasPrograms() && attempt.job().maySave()
                 && attempt.job().attempts().stream()
                         .map(Attempt::cause)
                         .allMatch(cause -> cause == null || cause.withNotice());

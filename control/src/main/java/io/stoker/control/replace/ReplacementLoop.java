@@ -177,7 +177,7 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
                             : attempt.isStoppingInGroupOf(one.member())
                                     ? Phase.OLD_WORKERS
                                     : Phase.GPUS;
-            boolean stalled = phase != Phase.JOIN && ReplacementDecisions.isStalled(attempt);
+            boolean stalled = phase != Phase.JOIN && ReplacementDecisions.isStalled(attempt, one);
             Timer timer = before.get(one);
             if (timer == null || timer.phase() != phase || timer.stalled() != stalled) {
                 long millis = timeoutMillis(now, attempt, phase, state);
@@ -267,7 +267,7 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
         for (Replacement one : attempt.roster().open()) {
             if (one.isPlaced()
                     || !seen.add(attempt.groupOf(one.member()))
-                    || !planner.mayFit(attempt)) {
+                    || !planner.mayFit(attempt, one.member())) {
                 continue;
             }
             List<Integer> group = ReplacementDecisions.replaceable(attempt, one.member(), false);

@@ -73,10 +73,10 @@ final class SuccessorPlanner {
 
     /// {@return false when a search for this gang is sure to fail} Reads none of its running
     /// workers.
-    boolean mayFit(Attempt attempt) {
+    boolean mayFit(Attempt attempt, int member) {
         JobSpec spec = attempt.job().spec();
         return attempt.holding() > attempt.size()
-                || free.target(spec.realm(), spec.worker().gpus()).fitting() > 0;
+                || free.target(spec.realm(), ReplacementDecisions.needs(attempt, member).gpus()).fitting() > 0;
     }
 
     /// {@return false when only nodes at risk have room, as is usual in a full cluster}
@@ -125,8 +125,8 @@ final class SuccessorPlanner {
             List<Integer> avoided,
             MoveCause cause,
             String moveReason) {
-        JobSpec spec = attempt.job().spec();
-        Run run = ReplacementDecisions.growth(state, attempt, members.size(), now);
+        Run run = growth(attempt, members, members.size());
+ JobSpec spec = run.spec();
         Exclusions excluded = view.rules().exclusions(run);
         var released = new TreeSet<>(ReplacementDecisions.kept(attempt, members));
         boolean sparesFirst = ReplacementDecisions.prefersSpares(state, attempt);
@@ -152,7 +152,7 @@ final class SuccessorPlanner {
             RunningGang gang = state.scheduling().running().find(attempt.epoch()).orElseThrow();
             Target target = free.target(spec.realm(), spec.worker().gpus());
             // A new place must not look like a held one.
-            view.search(excluded, () -> ElasticGrowth.place(placer, gang, missing, avoided, target))
+            view.search(excluded, () -> ElasticGrowth.place(placer, gang, growth(attempt, members, missing).spec(), missing, avoided, target))
                     .forEach(one -> places.add(one.withRank(attempt.nextRank())));
             free.rollback(before);
         }
@@ -177,9 +177,13 @@ final class SuccessorPlanner {
         }
         released.forEach(member -> reused.add(attempt.at(member)));
         if (places.size() > released.size()) {
-            view.rules().count(run.withPlaces(places.size() - released.size()));
+            view.rules().count(growth(attempt, members, places.size() - released.size()));
         }
         return commands.add(command);
+    }
+
+    private Run growth(Attempt attempt, List<Integer> members, int workers) {
+        return ReplacementDecisions.growth(state, attempt, members.getFirst(), workers, now);
     }
 
     private Stream<Allocation> heldBy(Attempt attempt, Set<Integer> kept, boolean sparesFirst) {

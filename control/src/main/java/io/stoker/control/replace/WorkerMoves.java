@@ -55,7 +55,7 @@ public final class WorkerMoves {
     /// @return whether its gang can move workers
     public boolean request(long now, Worker worker, MoveCause why, Actions actions) {
         Attempt attempt = worker.attempt();
-        if (attempt.workerRetries().isEmpty()
+        if (attempt.workerRetries().isEmpty() || attempt.hasPrograms()
                 || !attempt.live()
                 || worker.left()
                 || worker.spare()) {
@@ -96,7 +96,7 @@ public final class WorkerMoves {
                 return;
             }
             List<Integer> group =
-                    planned.contains(worker) || !planner.mayFit(attempt)
+                    planned.contains(worker) || !planner.mayFit(attempt, worker.rank())
                             ? List.of()
                             : ReplacementDecisions.replaceable(attempt, worker.rank(), true);
             long at =

@@ -90,7 +90,7 @@ public final class Attempt {
             }
         }
         this.holding = allocations.size();
-        this.workerRetries = WorkerRetries.of(job.spec);
+        this.workerRetries = WorkerRetries.ofJobOrRoles(job.spec);
     }
 
     public Job job() {
@@ -170,16 +170,30 @@ public final class Attempt {
                         .isPresent();
     }
 
+    /// {@return whether its job's roles have programs}
+    public boolean hasPrograms() {
+        return !job().spec.programs().isEmpty();
+    }
+
+    /// {@return the first rank of those that stop and return together with a member}
     public int groupOf(int member) {
-        return roster.rankOf(member) / workerRetries.orElseThrow().group();
+        return groupOfRank(roster.rankOf(member));
+    }
+
+    private int groupOfRank(int rank) {
+        if (!hasPrograms()) {
+            return rank - rank % workerRetries.orElseThrow().group();
+        }
+        JobSpec spec = job().spec;
+        int inRole = rank - RolePrograms.firstRank(spec, RolePrograms.indexOf(spec, rank));
+        return rank - inRole % Math.max(1, RolePrograms.of(spec, rank).group());
     }
 
     /// {@return the open replacements of a member's group, by rank}
     public List<Replacement> openInGroupOf(int member) {
-        int size = workerRetries.orElseThrow().group();
         int group = groupOf(member);
         return roster.open().stream()
-                .filter(one -> one.rank() / size == group)
+                .filter(one -> groupOfRank(one.rank()) == group)
                 .sorted(Comparator.comparingInt(Replacement::rank))
                 .toList();
     }

@@ -66,7 +66,7 @@ final class AttemptEvolver {
                 || spec.workload() instanceof Workload.Builtin
                 || spec.workload().standsForPods()
                 || LostAfter.isSet(spec)
-                || WorkerRetries.of(spec).isPresent()) {
+                || WorkerRetries.ofJobOrRoles(spec).isPresent()) {
             return 0;
         }
         Service service =

@@ -79,6 +79,21 @@ public final class Worker {
         return rank() != 0 && job.spec.launch().launcher() == LaunchRules.Launcher.BATCH;
     }
 
+    /// {@return its `STOKER_RANK`, which a successor has from the worker that it replaces}
+    public int gangRank() {
+        return attempt.roster.rankOf(rank());
+    }
+
+    /// {@return what its role has of its own}
+    public Role.Program program() {
+        return RolePrograms.of(job.spec, gangRank());
+    }
+
+    /// {@return whether its job ends only after it has}
+    public boolean awaited() {
+        return RolePrograms.isAwaited(job.spec, gangRank());
+    }
+
     public long heldFrom() {
         return Math.max(bookedAt, joinedAt == 0 ? attempt.placedAt : joinedAt);
     }

@@ -55,6 +55,9 @@ public final class RoleJobs {
         }
         // The signal that asks a trainer to save would kill a server.
         boolean saves = program.run().isEmpty() || program.primary() || !RolePrograms.hasPrimary(job);
+        if (image.isEmpty()) {
+            variables.remove(BindMount.VARIABLE);
+        }
         if (!saves) {
             JobFeature.FRAMEWORK.reservedNames().forEach(variables::remove);
         }

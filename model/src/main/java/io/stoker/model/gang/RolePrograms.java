@@ -99,7 +99,7 @@ public final class RolePrograms {
         Role role = job.roles().get(index);
         return job.toBuilder()
                 .roles(List.of(new Role(role.name(), workers, role.worker())))
-                .programs(List.of(Role.Program.OF_JOB))
+                .programs(List.of())
                 .workers(workers)
                 .build();
     }

@@ -50,6 +50,11 @@ public record WorkerRetries(int group, long replaceMillis, long joinMillis) {
         return stored(job).filter(rules -> rules.problem(job).isEmpty());
     }
 
+    /// {@return the same, or the defaults for a job in which a role restarts alone}
+    public static Optional<WorkerRetries> ofJobOrRoles(JobSpec job) {
+        return RolePrograms.restartsAlone(job) ? Optional.of(DEFAULT) : of(job);
+    }
+
     /// {@return the settings in the job's label, whether or not they suit the job}
     public static Optional<WorkerRetries> stored(JobSpec job) {
         String text = job.labels().get(LABEL);
@@ -120,15 +125,21 @@ public record WorkerRetries(int group, long replaceMillis, long joinMillis) {
             return "the built-in executor ddp";
         }
         if (!job.roles().isEmpty()) {
-            return "a job with roles";
+            return "a job with roles (set it in a role)";
         }
+        return topologyConflict(job);
+    }
+
+    /// {@return what keeps a job's workers from being placed one by one; empty for nothing}
+    public static String topologyConflict(JobSpec job) {
         return job.topology().exclusive().isPresent() || !job.topology().apartKey().isEmpty()
                 ? "a job with topology.exclusive or topology.apart"
                 : "";
     }
 
-    /// {@return the size below which a gang waits for its replacements}
+    /// {@return the size below which a gang waits for its replacements} Roles go on without each other.
     public static int minWorkers(JobSpec job) {
+        if (!job.programs().isEmpty()) { return 0; }
         return job.elastic().active() ? job.elastic().minWorkers() : job.workers();
     }
 }

@@ -121,14 +121,8 @@ public final class Exclusions {
 
     /// {@return the name of a rank's role; empty for a gang without roles}
     public static String roleOf(JobSpec job, int rank) {
-        int end = 0;
-        for (Role role : job.roles()) {
-            end += role.workers();
-            if (rank < end) {
-                return role.name();
-            }
-        }
-        return "";
+        // A successor's number is beyond the ranks, and its job is narrowed to its role.
+        return job.roles().isEmpty() ? "" : job.roles().get(RolePrograms.indexOf(job, rank)).name();
     }
 
     /// {@return the nodes that are excluded whole for a role; the empty name stands for a gang

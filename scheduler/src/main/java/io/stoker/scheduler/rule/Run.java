@@ -148,6 +148,10 @@ public record Run(
                 : new Run(kind, jobId, spec, count, fromAt, delayMillis, runMillis, maxMillis);
     }
 
+    public Run withSpec(JobSpec value) {
+        return value == spec ? this : new Run(kind, jobId, value, places, fromAt, delayMillis, runMillis, maxMillis);
+    }
+
     public Run withRunMillis(long millis) {
         return new Run(kind, jobId, spec, places, fromAt, delayMillis, millis, maxMillis);
     }

@@ -20,6 +20,7 @@ import io.stoker.model.capacity.Level;
 import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.FrameworkCheckpoints;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.feature.ScriptImage;
@@ -29,6 +30,7 @@ import io.stoker.model.gang.LostAfter;
 import io.stoker.model.gang.MpiJob;
 import io.stoker.model.gang.NamedLauncher;
 import io.stoker.model.gang.OnePerNode;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WholeNodes;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.gang.WorkerSize;
@@ -43,7 +45,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Writes a job with the keys of a job file. Durations are seconds, and keys that are not set are
 /// left out. What it does not write is kept by [JobFileEdit].
@@ -82,7 +86,7 @@ final class JobKeys {
         if (job.roles().isEmpty()) {
             put("workers", job.workers()).worker(job.worker());
         }
-        put("roles", job.roles().stream().map(role -> role(job, role)).toList());
+        put("roles", IntStream.range(0, job.roles().size()).mapToObj(index -> role(job, index)).toList());
         ElasticRules elastic = job.elastic();
         if (elastic.active()) {
             put(
@@ -110,13 +114,31 @@ final class JobKeys {
                 .put("matrix", Matrix.of(job).map(Matrix::lists).orElse(Map.of()));
     }
 
-    private static Map<String, Object> role(JobSpec job, Role role) {
-        return new JobKeys()
+    private static Map<String, Object> role(JobSpec job, int index) {
+        Role role = job.roles().get(index);
+        JobKeys keys = new JobKeys()
                 .put("name", role.name())
                 .put("workers", role.workers())
                 .worker(role.worker())
-                .put("nodeSelector", NodeSelector.of(job, role.name()))
-                .keys;
+                .put("nodeSelector", NodeSelector.of(job, role.name()));
+        if (!job.programs().isEmpty()) {
+            keys.ofRole(job.programs().get(index), RolePrograms.variables(job.environment(), role.name()));
+        }
+        return keys.keys;
+    }
+
+    private void ofRole(Role.Program program, Map<String, String> variables) {
+        program.run().ifPresent(this::run);
+        boolean jax = variables.keySet().removeAll(JobFeature.JAX.reservedNames());
+        program.launch().ifPresent(launch -> put("launcher", jax ? "jax" : launch.launcher().word()).positive("ranksPerWorker", launch.ranksPerWorker()));
+        var retries = new JobKeys().put("scope", program.group() > 0 ? "worker" : "gang").positive("group", program.group());
+        program.maxRetries().ifPresent(max -> retries.put("max", max));
+        put("setup", Objects.requireNonNullElse(variables.remove(SetupCommand.VARIABLE), ""))
+                .put("env", variables)
+                .put("image", program.image())
+                .put("ports", program.ports())
+                .put("retries", retries)
+                .flag("primary", program.primary());
     }
 
     private JobKeys worker(WorkerRequest worker) {
@@ -142,8 +164,7 @@ final class JobKeys {
         return details.keys.isEmpty() ? count : details.put("count", count);
     }
 
-    private void program(JobSpec job) {
-        switch (job.workload()) {
+    private void run(Workload workload) { switch (workload) {
             case Workload.Exec exec -> put("run", exec.argv());
             case Workload.Script script ->
                     put("run", script.text()).put("args", script.arguments());
@@ -153,6 +174,12 @@ final class JobKeys {
                             new JobKeys()
                                     .put("executor", builtin.executor())
                                     .put("parameters", builtin.parameters()));
+        }
+        }
+
+    private void program(JobSpec job) {
+        if (RolePrograms.usesRunOfJob(job)) {
+            run(job.workload());
         }
         if (!(job.workload() instanceof Workload.Builtin)) {
             String launcher = MpiJob.is(job) ? MpiJob.WORD : job.launch().launcher().word();

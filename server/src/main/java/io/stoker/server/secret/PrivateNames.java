@@ -2,6 +2,7 @@ package io.stoker.server.secret;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.ReservedNames;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.spec.sbatch.OptionVariables;
 import io.stoker.spec.sbatch.ShellFunctions;
 import java.util.List;
@@ -60,13 +61,14 @@ public final class PrivateNames {
                 .filter(one ->
                         (all
                                         || named.containsKey(one.getKey())
-                                        || looksLikeCredential(one.getKey(), one.getValue()))
+                                        || looksLikeCredential(RolePrograms.plainName(one.getKey()), one.getValue()))
                                 && !isReadByController(one.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    public static boolean isReadByController(String name) {
+    public static boolean isReadByController(String stored) {
+ String name = RolePrograms.plainName(stored);
         return name.startsWith(JobSpec.SECRET)
                 || SLURM_OPTION.matcher(name).matches()
                 || ReservedNames.setter(name).isPresent()

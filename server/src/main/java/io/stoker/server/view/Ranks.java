@@ -23,7 +23,7 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
 
     public static Ranks of(JobImage job, AttemptImage attempt) {
         return new Ranks(
-                WorkerRetries.of(job.spec()).isPresent(), attempt.roster(), attempt.workers());
+                WorkerRetries.ofJobOrRoles(job.spec()).isPresent(), attempt.roster(), attempt.workers());
     }
 
     /// {@return the ranks of an attempt; member numbers when it is not kept any more}

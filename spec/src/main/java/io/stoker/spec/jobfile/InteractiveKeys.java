@@ -5,6 +5,7 @@ import io.stoker.model.interactive.Interactive;
 import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.Fields;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,18 +20,22 @@ final class InteractiveKeys {
         return labels.equals(job.labels()) ? job : job.withLabels(labels);
     }
 
-    private static SortedMap<String, String> labels(Fields fields) {
-        SortedMap<String, String> labels = new TreeMap<>();
+    static List<String> ports(Fields fields) {
         List<String> ports = fields.texts("ports").orElse(List.of());
-        if (!ports.isEmpty()) {
-            labels.put(Interactive.PORTS, String.join(",", ports));
-            if (!Interactive.of(labels).ports().equals(ports)) {
+        if (!Interactive.of(Map.of(Interactive.PORTS, String.join(",", ports))).ports().equals(ports)) {
                 fields.wrong(
                         "ports",
                         "expected at most %d different names of up to 15 lower-case letters and digits, such as [jupyter], found %s; the node chooses the numbers"
                                 .formatted(Interactive.MAX_PORTS, ports));
-                labels.clear();
-            }
+                return List.of(); }
+        return ports;
+    }
+
+    private static SortedMap<String, String> labels(Fields fields) {
+        SortedMap<String, String> labels = new TreeMap<>();
+        List<String> ports = ports(fields);
+        if (!ports.isEmpty()) {
+            labels.put(Interactive.PORTS, String.join(",", ports));
         }
         BareNumbers.requireTimeUnit(fields, "idleTimeout");
         fields.durationMillis("idleTimeout")

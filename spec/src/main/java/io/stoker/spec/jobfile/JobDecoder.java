@@ -9,6 +9,7 @@ import io.stoker.model.WaitFor;
 import io.stoker.model.Workload;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.policy.PriorityClass;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.spec.document.BareNumbers;
@@ -24,9 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Makes a [JobSpec] of a job file's tree. Both depths are read: flat keys, and the same keys below
 /// `spec` with `apiVersion`, `kind: Job` and `metadata` around them.
@@ -63,8 +67,9 @@ final class JobDecoder {
                         new ClusterGpus(defaults.gpus()),
                         new SiteGpuNames(defaults.nodes()));
         job = job.withWorker(resources.read(fields));
-        job = RoleFields.read(fields, resources, gang(fields, job));
-        job = job.withWorkload(workload(fields));
+        var roles = new RoleFields(fields);
+        job = roles.withRoles(resources, gang(fields, job));
+        job = job.withWorkload(roles.workloadOfJob());
         Optional<Fields> retries = RetryFields.detailed(fields);
         Optional<WorkerRetryFields> perWorker = retries.flatMap(WorkerRetryFields::read);
         job = SharingFields.read(fields, job, perWorker).withTime(time(fields, defaults.clock()));
@@ -77,9 +82,8 @@ final class JobDecoder {
         job = resources.site.apply(job, resources.written());
         job = ResultFields.read(fields, LogFields.read(fields, job));
         job = perWorker.isPresent() ? perWorker.get().applyTo(job) : job;
-        job =
-                NodeUseFields.read(
-                        fields, job, top.text("kind").equals(Optional.of(ServiceFile.KIND)));
+        boolean service = top.text("kind").equals(Optional.of(ServiceFile.KIND));
+        job = roles.finish(NodeUseFields.read(fields, job, service), service);
         ExecLimits.check(fields, job);
         notYet(fields);
         Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job, defaults.clock());
@@ -205,19 +209,14 @@ final class JobDecoder {
         return job.withWorkers((int) workers.orElse(nodes.orElse(1)));
     }
 
-    private static Workload workload(Fields fields) {
+    static Workload workload(Fields fields) {
         boolean both = fields.has("run") && fields.has("workload");
         if (both) {
             fields.wrong("workload", "contradicts run; give one of them");
         }
-        Optional<Tree> run = fields.tree("run");
-        List<String> arguments = fields.texts("args").orElse(List.of());
-        if (!arguments.isEmpty() && run.filter(Tree.Scalar.class::isInstance).isEmpty()) {
-            fields.wrong(
-                    "args", "needs run as a text; if run is a list, append the arguments to it");
-        }
+        Optional<Workload> run = run(fields);
         if (run.isPresent()) {
-            return run(fields, run.get(), arguments);
+            return run.get();
         }
         Optional<Tree> workload = fields.tree("workload");
         if (workload.isPresent()) {
@@ -229,6 +228,15 @@ final class JobDecoder {
                     "expected what the job runs: `run: [program, argument]`, `run: \"shell text\"` or `workload: {executor: sleep}`");
         }
         return Workload.sleep(0);
+    }
+
+    static Optional<Workload> run(Fields fields) {
+        Optional<Tree> run = fields.tree("run");
+        List<String> arguments = fields.texts("args").orElse(List.of());
+        if (!arguments.isEmpty() && run.filter(Tree.Scalar.class::isInstance).isEmpty()) {
+            fields.wrong("args", "needs run as a text; if run is a list, append the arguments to it");
+        }
+        return run.map(tree -> run(fields, tree, arguments));
     }
 
     private static Workload run(Fields fields, Tree run, List<String> arguments) {
@@ -301,7 +309,7 @@ final class JobDecoder {
         }
     }
 
-    private static JobSpec rules(Fields fields, JobFile.Defaults defaults, JobSpec start) {
+    static SortedMap<String, String> variables(Fields fields) {
         SortedMap<String, String> environment = fields.textMap("env");
         environment.forEach((name, value) -> {
             if (!VARIABLE.matcher(name).matches()) {
@@ -309,13 +317,29 @@ final class JobDecoder {
             }
             withoutNul(fields, "env", value);
         });
-        List<String> hidden = fields.texts("privateEnv").orElse(List.of());
-        if (!environment.keySet().containsAll(hidden)) {
+        return environment;
+    }
+
+    /// {@return the stored names of the variables in `privateEnv`, which may be those of roles}
+    private static List<String> privateNames(Fields fields, Set<String> own, JobSpec start) {
+        var named = new TreeSet<>(fields.texts("privateEnv").orElse(List.of()));
+        List<String> hidden =
+                Stream.concat(own.stream(), start.environment().keySet().stream().filter(RolePrograms::isOfRole))
+                        .filter(name -> named.contains(RolePrograms.plainName(name)))
+                        .toList();
+        hidden.stream().map(RolePrograms::plainName).toList().forEach(named::remove);
+        if (!named.isEmpty()) {
             // The entry may be a value, so it is not quoted.
             fields.wrong(
                     "privateEnv",
                     "expected names of variables in env such as [DATABASE], found one that env lacks");
         }
+        return hidden;
+    }
+
+    private static JobSpec rules(Fields fields, JobFile.Defaults defaults, JobSpec start) {
+        SortedMap<String, String> environment = variables(fields);
+        List<String> hidden = privateNames(fields, environment.keySet(), start);
         fields.textMap("secrets")
                 .forEach((name, secret) -> {
                     if (!VARIABLE.matcher(name).matches()

@@ -6,6 +6,7 @@ import io.stoker.model.LaunchRules.Launcher;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.gang.MpiJob;
@@ -44,12 +45,16 @@ final class LaunchFields {
     private LaunchFields() {}
 
     static JobSpec read(Fields fields, JobSpec job) {
-        JobSpec chosen = launcher(fields, job);
+        return setupKey(fields, mounts(fields, readForRole(fields, job)));
+    }
+
+    /// Reads the keys that a role has too.
+    static JobSpec readForRole(Fields fields, JobSpec job) { JobSpec chosen = launcher(fields, job);
         if (chosen.launch().launcher() == Launcher.RANKS
                 && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) {
             chosen = with(chosen, JobFeature.JAX, "1");
         }
-        return setupKey(fields, setup(fields, mounts(fields, image(fields, chosen))));
+        return setup(fields, image(fields, chosen));
     }
 
     private static JobSpec setupKey(Fields fields, JobSpec job) {
@@ -57,7 +62,7 @@ final class LaunchFields {
         if (files.isEmpty()) {
             return job;
         }
-        if (SetupCommand.of(job).isEmpty()) {
+        if (RoleJobs.each(job).stream().allMatch(one -> SetupCommand.of(one).isEmpty())) {
             fields.wrong("setupKey", "needs setup, found none; add it, or remove the key");
         }
         if (files.get().size() > MAX_KEY_ENTRIES) {
@@ -98,7 +103,7 @@ final class LaunchFields {
         if (entries.isEmpty()) {
             return job;
         }
-        if (ScriptImage.of(job).isEmpty()) {
+        if (RoleJobs.each(job).stream().allMatch(one -> ScriptImage.of(one).isEmpty())) {
             fields.wrong(
                     "mounts",
                     "needs image, found none; without one, workers see all files of their nodes");
@@ -217,6 +222,10 @@ final class LaunchFields {
 
     /// {@return the launcher of a job that names none, but says how many ranks it wants}
     private static Launcher chosenFor(Workload workload) {
+        return startsRanks(workload) ? Launcher.TORCHRUN : Launcher.RANKS;
+    }
+
+    static boolean startsRanks(Workload workload) {
         List<String> words =
                 switch (workload) {
                     case Workload.Exec exec -> exec.argv();
@@ -224,12 +233,11 @@ final class LaunchFields {
                             List.of(script.text().replaceFirst("^#!.*", "").strip().split("\\s+"));
                     case Workload.Builtin _ -> List.of();
                 };
-        boolean starts =
-                words.stream()
+        return words.stream()
                         .limit(3)
                         .map(word -> word.substring(word.lastIndexOf('/') + 1))
                         .anyMatch(STARTERS::contains);
-        return starts ? Launcher.TORCHRUN : Launcher.RANKS;
+        
     }
 
     private static Map<String, Launcher> launchers() {

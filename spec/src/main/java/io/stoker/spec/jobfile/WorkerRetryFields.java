@@ -19,8 +19,7 @@ record WorkerRetryFields(Fields retries, OptionalLong group, long replaceMillis,
 
     /// {@return the settings; empty unless the scope is `worker`}
     static Optional<WorkerRetryFields> read(Fields retries) {
-        Optional<Boolean> worker =
-                retries.choice("scope", new TreeMap<>(Map.of("gang", false, "worker", true)));
+        Optional<Boolean> worker = scope(retries);
         var read =
                 new WorkerRetryFields(
                         retries,
@@ -38,6 +37,11 @@ record WorkerRetryFields(Fields retries, OptionalLong group, long replaceMillis,
                                 key,
                                 "has no effect with scope gang; add `scope: worker`, or leave it out"));
         return Optional.empty();
+    }
+
+    /// {@return whether `scope` is `worker`}
+    static Optional<Boolean> scope(Fields retries) {
+        return retries.choice("scope", new TreeMap<>(Map.of("gang", false, "worker", true)));
     }
 
     private static OptionalLong timeout(Fields retries, String key) {

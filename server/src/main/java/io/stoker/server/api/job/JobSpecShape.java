@@ -8,6 +8,7 @@ import io.stoker.model.CheckpointRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.FailureRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
 import io.stoker.model.StopRules;
@@ -29,6 +30,7 @@ import io.stoker.model.files.JobFiles;
 import io.stoker.model.gang.LostAfter;
 import io.stoker.model.gang.MpiJob;
 import io.stoker.model.gang.OnePerNode;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WholeNodes;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.gang.WorkerSize;
@@ -106,7 +108,7 @@ public final class JobSpecShape {
                 SetupCommand.of(spec).orElse(null),
                 spec.setupKey().orElse(null),
                 Matrix.of(spec).map(Matrix::lists).orElse(Map.of()),
-                List.copyOf(spec.privateVariables().names()),
+                spec.privateVariables().names().stream().map(RolePrograms::plainName).distinct().toList(),
                 NamedInputs.texts(spec),
                 Json.orNull(spec.results().name()));
     }
@@ -155,7 +157,7 @@ public final class JobSpecShape {
         Map<String, String> variables = new LinkedHashMap<>();
         spec.environment()
                 .forEach((name, value) -> {
-                    if (name.startsWith(JobSpec.SECRET) == secrets) {
+                    if (name.startsWith(JobSpec.SECRET) == secrets && !RolePrograms.isOfRole(name)) {
                         variables.put(
                                 secrets ? name.substring(JobSpec.SECRET.length()) : name, value);
                     }
@@ -248,10 +250,26 @@ public final class JobSpecShape {
                             role.worker().scratchMib(),
                             role.worker().powerWatts(),
                             Json.orNull(NodeSelector.of(spec, role.name())),
-                            role.worker().named().counts()));
+                            role.worker().named().counts(), spec.programs().isEmpty() ? null : program(spec, role, RolePrograms.of(spec, rank))));
             rank += role.workers();
         }
         return roles;
+    }
+
+    private static JobSpecification.RoleProgram program(JobSpec spec, Role role, Role.Program own) {
+        Map<String, String> variables = RolePrograms.variables(spec.environment(), role.name());
+        String setup = variables.remove(SetupCommand.VARIABLE);
+        return new JobSpecification.RoleProgram(
+                own.run().map(JobSpecShape::workload).orElse(null),
+                setup,
+                Json.orNull(own.image()),
+                variables,
+                own.ports(),
+                own.launch().map(launch -> launch.launcher().word()).orElse(null),
+                own.launch().map(LaunchRules::ranksPerWorker).filter(ranks -> ranks > 0).orElse(null),
+                own.maxRetries().orElse(null),
+                own.group(),
+                own.primary());
     }
 
     private static JobSpecification.@Nullable Topology topology(JobSpec spec) {
