@@ -9,6 +9,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.SaveReason;
+import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.gang.LostAfter;
 import io.stoker.model.identity.Timeline.Fork;
 import io.stoker.model.worker.Order;

@@ -1,6 +1,8 @@
 package io.stoker.agent.launch;
 
+import io.stoker.model.JobSpec;
 import io.stoker.model.Role;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.worker.Order;
 import java.util.LinkedHashSet;
 import java.util.List;

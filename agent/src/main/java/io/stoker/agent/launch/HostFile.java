@@ -2,6 +2,7 @@ package io.stoker.agent.launch;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.gang.MpiJob;
+import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Files;

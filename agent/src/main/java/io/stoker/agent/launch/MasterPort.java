@@ -1,6 +1,7 @@
 package io.stoker.agent.launch;
 
 import io.stoker.model.LaunchRules;
+import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import io.stoker.model.worker.OrderGangBuilder;
 import io.stoker.protocol.net.FreePorts;

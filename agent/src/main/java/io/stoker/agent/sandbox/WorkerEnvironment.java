@@ -4,6 +4,7 @@ import io.stoker.agent.launch.GangPlace;
 import io.stoker.agent.launch.GroupVariables;
 import io.stoker.agent.launch.JobShell;
 import io.stoker.agent.launch.OutputFile;
+import io.stoker.agent.launch.RoleVariables;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.launch.TorchVariables;
 import io.stoker.agent.workdir.NoticeFile;

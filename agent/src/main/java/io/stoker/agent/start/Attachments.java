@@ -1,6 +1,7 @@
 package io.stoker.agent.start;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.RoleVariables;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.worker.Order;

@@ -11,6 +11,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ResultRules;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Path;

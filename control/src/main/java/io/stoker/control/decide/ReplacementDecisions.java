@@ -8,6 +8,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.command.RecoveryCommand;
 import io.stoker.model.command.RecoveryCommand.ExcludeSilentWorkers;
 import io.stoker.model.command.RecoveryCommand.ExpireReplacement;
@@ -20,6 +21,7 @@ import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.ReplacementEvent.JoinReportsBegan;
 import io.stoker.model.event.ReplacementEvent.ReplacementPlaced;
 import io.stoker.model.event.ReplacementEvent.ReplacementRequested;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WarmStart;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.node.NodeLease;
@@ -311,7 +313,11 @@ public final class ReplacementDecisions {
     }
 
     /// {@return whether a gang can neither go on nor finish without an open replacement}
-    public static boolean isStalled(Attempt attempt, Replacement one) { return attempt.hasPrograms() ? RoleRules.needs(attempt, one) : attempt.roster().isWaiting() || attempt.exited() > 0;
+    public static boolean isStalled(Attempt attempt, Replacement one) { return attempt.hasPrograms() ? RoleRules.needs(attempt, one) : isStalled(attempt);
+    }
+
+    static boolean isStalled(Attempt attempt) {
+        return attempt.roster().isWaiting() || attempt.exited() > 0;
     }
 
     private static Decision expire(ClusterState state, Attempt attempt, ExpireReplacement c) {

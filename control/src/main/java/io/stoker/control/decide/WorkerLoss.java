@@ -7,6 +7,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.FailureRules;
+import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerExitBuilder;
 import io.stoker.model.event.Event;

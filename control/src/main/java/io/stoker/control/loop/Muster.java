@@ -6,10 +6,13 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.checkpoint.Checkpoints;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.image.Roster;
+import io.stoker.model.interactive.Interactive;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.worker.Membership;
@@ -19,8 +22,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// What all workers of an attempt are told at their start: where their gang is, and what it goes on
 /// from.

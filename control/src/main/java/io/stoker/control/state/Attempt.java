@@ -1,8 +1,10 @@
 package io.stoker.control.state;
 
 import io.stoker.model.Cause;
+import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.gang.LostAfter;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.gang.WorkerSize;
 import io.stoker.model.image.AttemptImage;

@@ -2,8 +2,10 @@ package io.stoker.control.state;
 
 import io.stoker.control.account.MeasuredBooking;
 import io.stoker.model.LaunchRules;
+import io.stoker.model.Role;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.power.GpuPower;

@@ -1,8 +1,8 @@
 package io.stoker.scheduler.rule;
 
 import io.stoker.model.JobSpec;
-import io.stoker.model.Role;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.scheduler.reservation.Excluded;
 import io.stoker.scheduler.reservation.WindowIndex;
