@@ -20,9 +20,15 @@ def expand(job: dict[str, Any]) -> None:
         job[key] = _expanded(job[key])
     for key in job.keys() & {"mounts", "outputs"}:
         job[key] = [*map(_expanded, job[key])] if isinstance(job[key], (list, tuple)) else _expanded(job[key])
+    if isinstance(job.get("roles"), (list, tuple)):
+        job["roles"] = [*map(_of_role, job["roles"])]
     for parent, key in _NESTED:
         if isinstance(members := job.get(parent), Mapping) and key in members:
             job[parent] = {**members, key: _expanded(members[key])}
+
+
+def _of_role(role: object) -> object:
+    return {**role, "image": _expanded(role["image"])} if isinstance(role, Mapping) and "image" in role else role
 
 
 def escaped(path: str) -> str:

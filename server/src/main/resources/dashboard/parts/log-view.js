@@ -109,7 +109,7 @@ class LogView extends Part {
     this.note = page.missing.map((one) => `rank ${one.rank}: ${one.message}`).join('; ');
     this.matches += page.items.length;
     this.cut ||= page.items.length >= (place.tail || Infinity);
-    this.take(this.text + page.items.map((line) => `${this.single() ? '' : `[${line.rank}] `}${line.text}${line.open && this.single() ? '' : '\n'}`).join(''));
+    this.take(this.text + page.items.map((line) => `${this.single() ? '' : `[${line.rank}${line.role ? ` ${line.role}` : ''}] `}${line.text}${line.open && this.single() ? '' : '\n'}`).join(''));
     this.requestUpdate();
     if (this.search && this.more && this.isConnected) await this.readAll(generation);
   }

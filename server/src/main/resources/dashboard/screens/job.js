@@ -186,7 +186,7 @@ class JobScreen extends Part {
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
         ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}
       ${spec.image ? fact('Image', spec.image) : ''}
-      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>` : ''}
+      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt>${spec.roles[0]?.program ? spec.roles.map((r) => html`<dd class="mono">${r.name}: ${workloadText(r.program.workload ?? spec.workload)}</dd>`) : html`<dd class="mono">${workloadText(spec.workload)}</dd>`}</div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
         <dd class="mono">stoker exec ${metadata.id}</dd><dd class="mono">stoker ssh ${metadata.id}</dd>${spec.ports.map((port, i) => forward(metadata.id, port, LOCAL_PORT + i))}</div>` : ''}
     </dl>${this.gpuTime(status.gpuSeconds)}</div>`;

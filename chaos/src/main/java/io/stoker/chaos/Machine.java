@@ -11,6 +11,7 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.SaveReason;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.generator.Draws;
 import io.stoker.model.worker.Order;
 import java.util.List;
@@ -174,8 +175,8 @@ final class Machine {
                 order.spec().time().expectedMillis() > 0
                         ? order.spec().time().expectedMillis()
                         : 20 + (long) draws.exponential(mean);
-        WorkerExit drawn =
-                draws.happens(0.9)
+        boolean serves = !RolePrograms.isAwaited(order.spec(), order.gang().rankOf(key.rank()));
+        WorkerExit drawn = draws.happens(serves ? 0.5 : 0.9)
                         ? WorkerExit.SUCCESS
                         : draws.happens(0.3)
                                 ? new WorkerExit(137, Cause.OUT_OF_MEMORY, "out of memory")
@@ -186,7 +187,8 @@ final class Machine {
         if (exit.cause() == Cause.SUCCESS && !order.gang().membership().peers().isEmpty()) {
             runMillis += REPLACING_RUN_MILLIS;
         }
-        kernel.after(runMillis, () -> end(work, exit));
+        // Most servers end only when they are stopped.
+        if (!serves || exit.cause() != Cause.SUCCESS || draws.happens(0.2)) { kernel.after(runMillis, () -> end(work, exit)); }
     }
 
     /// Tells a worker a stage of its stop.

@@ -120,6 +120,7 @@ final class Truth implements Machine.Watcher {
             follow(published.at(), event);
             placements.follow(event);
             replacements.follow(event);
+            RoleTruth.follow(event, state);
         }
         // What is over does not change: all of it is looked at now and then.
         List<String> broken =

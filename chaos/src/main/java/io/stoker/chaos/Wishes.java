@@ -4,6 +4,8 @@ import io.stoker.model.ArrayRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RetryRules;
+import io.stoker.model.Role;
+import io.stoker.model.RoleProgramBuilder;
 import io.stoker.model.StopRules;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
@@ -14,6 +16,7 @@ import io.stoker.model.generator.Draws;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.queue.QueueSpec;
 import java.util.List;
+import java.util.Optional;
 
 /// What people submit in a trial: the job of a number is the same in every run of a seed.
 final class Wishes {
@@ -28,6 +31,9 @@ final class Wishes {
             return StallTrial.job(seed, number);
         }
         Draws scope = Draws.stream(seed, "scope/" + number);
+        if (seed % 10 == 8 && scope.happens(0.3)) {
+            return withRoles(number, scope);
+        }
         if (seed % 3 == 0 && scope.happens(0.15)) {
             return replaced(number, scope);
         }
@@ -80,6 +86,32 @@ final class Wishes {
                                         draws.happens(0.5)
                                                 ? new ElasticRules(group, workers, group, 1_000)
                                                 : ElasticRules.NONE));
+    }
+
+    /// Servers that restart alone, beside trainers that are mostly primary.
+    private static JobSpec withRoles(int number, Draws draws) {
+        int trainers = 1 + draws.below(2);
+        Role.Program server =
+                RoleProgramBuilder.builder(Role.Program.OF_JOB)
+                        .run(Optional.of(new Workload.Exec(List.of("serve"))))
+                        .ports(List.of("http"))
+                        .maxRetries(Optional.of(draws.below(3)).filter(_ -> draws.happens(0.5)))
+                        .group(1 + draws.below(2))
+                        .build();
+        Role.Program trainer =
+                RoleProgramBuilder.builder(Role.Program.OF_JOB)
+                        .group(draws.happens(0.2) ? trainers : 0)
+                        .primary(draws.happens(0.8))
+                        .build();
+        return JobSpec.builder("job" + number)
+                .workload(new Workload.Exec(List.of("train")))
+                .priority(125 * draws.below(8))
+                .workers(2 + trainers)
+                .roles(List.of(new Role("server", 2, WorkerRequest.gpus(1)), new Role("trainer", trainers, WorkerRequest.gpus(2))))
+                .programs(List.of(server, trainer))
+                .retries(new RetryRules(draws.below(3), 500, 4_000))
+                .stop(new StopRules("USR1", 500 + draws.below(4_000)))
+                .build();
     }
 
     /// Each has room for the largest gang, which has six GPUs.

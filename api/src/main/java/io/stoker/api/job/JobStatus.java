@@ -116,9 +116,7 @@ public record JobStatus(
             String message,
             @Doc("under `retries.scope: worker`; unique in the attempt, while `rank` is reused")
                     @Omitted
-                    @Nullable Integer memberNumber) {}
-
-    public record Attempt(
+                    @Nullable Integer memberNumber, @Doc("in a job with roles") @Omitted @Nullable String role) {} public record Attempt(
             int number,
             long epoch,
             @Timestamp @Nullable String placedAt,

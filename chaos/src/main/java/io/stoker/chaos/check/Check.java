@@ -37,7 +37,7 @@ public interface Check {
                 new AgeCheck(),
                 new InputCheck(),
                 new QuietCheck(),
-                new SurvivorCheck(),
+                new SurvivorCheck(), new RoleCheck(),
                 new ServiceCheck(),
                 new PausedGatewayCheck(),
                 new TokenUsageCheck(),

@@ -30,7 +30,7 @@ public final class JobTerms {
                             Plural.of(role.workers(), "worker"),
                             cores(role.cpuMilli()),
                             sized(role.memoryMib(), "memory"),
-                            Cells.text(role.nodeSelector())));
+                            Cells.text(role.nodeSelector()), role.program() instanceof JobSpecification.RoleProgram own ? program(own) : ""));
         }
         lines.put("selector", Cells.text(spec.nodeSelector()));
         if (spec.topology() instanceof JobSpecification.Topology topology) {
@@ -50,6 +50,14 @@ public final class JobTerms {
         lines.put("log file", Cells.text(spec.output()));
         lines.put("ports", String.join(", ", Cells.items(spec.ports())));
         return lines;
+    }
+
+    private static String program(JobSpecification.RoleProgram own) {
+        return joined(
+                own.primary() ? "primary" : "",
+                own.image() == null ? "" : "image " + own.image(),
+                own.ports().isEmpty() ? "" : "ports " + String.join(" ", own.ports()),
+                own.restartGroup() == 0 ? "" : own.restartGroup() == 1 ? "restarts alone" : "restarts in groups of " + own.restartGroup());
     }
 
     private static String resources(JobSpecification spec) {

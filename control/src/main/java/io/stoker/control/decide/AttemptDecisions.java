@@ -110,8 +110,7 @@ final class AttemptDecisions {
                     .ifPresent(events::add);
         }
         if (attempt.live()
-                && !worker.left()
-                && InterruptedExits.answeredBy(state, worker, c).orElse(null)
+                && !worker.left() && worker.awaited() && InterruptedExits.answeredBy(state, worker, c).orElse(null)
                         instanceof SaveReason why) {
             InterruptedExits.end(worker, c.exit(), why, events);
         } else {

@@ -18,12 +18,8 @@ final class RoleRules {
         if (!worker.program().primary()) {
             return false;
         }
-        JobSpec job = worker.job().spec();
         Attempt attempt = worker.attempt();
-        int others = -1;
-        for (int i = 0; i < job.roles().size(); i++) {
-            others += job.programs().get(i).primary() ? job.roles().get(i).workers() : 0;
-        }
+        int others = RolePrograms.awaitedWorkers(worker.job().spec()) - 1;
         return attempt.exited() >= others
                 && attempt.workers().stream().filter(one -> one.exited() && !one.left() && one.awaited()).count() == others;
     }

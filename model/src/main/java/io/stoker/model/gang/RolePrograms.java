@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 /// Answers what follows from the [Role.Program]s of a job. A rank is a `STOKER_RANK`.
 public final class RolePrograms {
     /// Stands before `ROLE:NAME` for a variable that only one role gets.
@@ -17,10 +18,14 @@ public final class RolePrograms {
 
     /// {@return the index of a rank's role}
     public static int indexOf(JobSpec job, int rank) {
+        return indexOf(job.roles(), rank);
+    }
+
+    public static int indexOf(List<Role> roles, int rank) {
         int index = 0;
-        int end = job.roles().getFirst().workers();
-        while (rank >= end && index + 1 < job.roles().size()) {
-            end += job.roles().get(++index).workers();
+        int end = roles.getFirst().workers();
+        while (rank >= end && index + 1 < roles.size()) {
+            end += roles.get(++index).workers();
         }
         return index;
     }
@@ -41,6 +46,13 @@ public final class RolePrograms {
     /// {@return whether the job ends only after this rank has}
     public static boolean isAwaited(JobSpec job, int rank) {
         return !hasPrimary(job) || of(job, rank).primary();
+    }
+
+    /// {@return how many workers the job waits for}
+    public static int awaitedWorkers(JobSpec job) {
+        return hasPrimary(job)
+                ? IntStream.range(0, job.roles().size()).filter(i -> job.programs().get(i).primary()).map(i -> job.roles().get(i).workers()).sum()
+                : job.workers();
     }
 
     /// {@return the first rank that the job waits for}

@@ -1,29 +1,35 @@
 package io.stoker.server.view;
 
 import io.stoker.model.Cause;
+import io.stoker.model.Role;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.Roster;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.reason.ReasonText;
+import io.stoker.model.text.Plural;
 import io.stoker.model.worker.WorkerState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The ranks of an attempt as users know them. The state numbers workers as members; under
 /// `retries.scope: worker` a successor has a new member number and its predecessor's rank.
 ///
 /// @param replaceable whether the job has that scope
-public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> workers) {
-    private static final Ranks PLAIN = new Ranks(false, Roster.NONE, List.of());
+/// @param roles the job's, in rank order
+/// @param programs whether they have their own programs
+public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> workers, List<Role> roles, boolean programs) {
+    private static final Ranks PLAIN = new Ranks(false, Roster.NONE, List.of(), List.of(), false);
 
     public static Ranks of(JobImage job, AttemptImage attempt) {
         return new Ranks(
-                WorkerRetries.ofJobOrRoles(job.spec()).isPresent(), attempt.roster(), attempt.workers());
+                WorkerRetries.ofJobOrRoles(job.spec()).isPresent(), attempt.roster(), attempt.workers(), job.spec().workload().standsForPods() ? List.of() : job.spec().roles(), !job.spec().programs().isEmpty());
     }
 
     /// {@return the ranks of an attempt; member numbers when it is not kept any more}
@@ -70,6 +76,39 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
             }
         }
         return List.copyOf(byRank.values());
+    }
+
+    /// {@return the name of a member's role; null in a job without roles}
+    public @Nullable String role(int member) {
+        return roles.isEmpty() ? null : roles.get(RolePrograms.indexOf(roles, rank(member))).name();
+    }
+
+    /// {@return the workers that `server` names by their role, or the one that `server.1` names by its
+    /// `STOKER_ROLE_RANK`} A number is a rank, whatever the roles are called.
+    public List<WorkerImage> ofRole(String name) {
+        int first = 0;
+        for (Role role : name.matches("all|m?\\d+") ? List.<Role>of() : roles) {
+            int from = first;
+            first += role.workers();
+            if (name.startsWith(role.name())) {
+                List<WorkerImage> named =
+                        current().stream()
+                                .filter(one -> role.name().equals(role(one.allocation().rank())))
+                                .filter(one -> name.equals(role.name()) || name.equals(role.name() + "." + (rank(one) - from)))
+                                .toList();
+                if (!named.isEmpty()) {
+                    return named;
+                }
+            }
+        }
+        return List.of();
+    }
+
+    /// {@return what to add to the ranks that a message expects; empty without roles}
+    public String orRoles() {
+        return roles.stream()
+                .map(role -> "%s (%s)".formatted(role.name(), Plural.of(role.workers(), "worker")))
+                .collect(Collectors.collectingAndThen(Collectors.joining(", "), all -> all.isEmpty() ? "" : " or one of the roles " + all));
     }
 
     /// {@return the worker that `3` names by its rank, or `m3` by its member number}

@@ -2,7 +2,9 @@ package io.stoker.simulator.fleet;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.CheckpointRulesBuilder;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import io.stoker.simulator.physics.GangSpeed;
 import io.stoker.simulator.physics.Physics;
@@ -45,7 +47,8 @@ final class Pacing implements PacedWork.World {
 
     /// {@return what the gang of this worker has to do}
     SharedWork work(SimulatedWorker worker, Order.StartWorker order) {
-        if (!order.gang().membership().peers().isEmpty()) {
+        Membership membership = order.gang().membership();
+if (!membership.peers().isEmpty() && !membership.hasRoles()) {
             return new ReplacingWork(
                     worker,
                     order.spec().workers(),
@@ -61,8 +64,7 @@ final class Pacing implements PacedWork.World {
                 new PacedWork(
                         worker.keptMillis,
                         startMillis,
-                        worker.runMillis - startMillis,
-                        order.spec().workers(),
+                        worker.runMillis - startMillis, RolePrograms.awaitedWorkers(order.spec()),
                         order.spec().elastic().active(),
                         this);
         work.stated = worker.checkpoint;

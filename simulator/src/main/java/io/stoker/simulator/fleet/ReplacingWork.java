@@ -62,7 +62,7 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
     /// {@return the membership of an attempt that a fleet takes over; any change supersedes it}
     static Membership membershipOf(JobSpec spec, AttemptImage attempt) {
         Optional<WorkerRetries> rules = WorkerRetries.of(spec);
-        if (rules.isEmpty()) {
+        if (rules.isEmpty() && spec.programs().isEmpty()) {
             return Membership.FIRST;
         }
         List<WorkerImage> members =
@@ -73,7 +73,7 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
                 0,
                 members.size(),
                 WorkerRetries.minWorkers(spec),
-                rules.get().group(),
+                rules.map(WorkerRetries::group).orElse(0),
                 members.stream().anyMatch(one -> one.state() == WorkerState.EXITED),
                 members.stream()
                         .map(one -> attempt.roster().entry(one.allocation().rank()))

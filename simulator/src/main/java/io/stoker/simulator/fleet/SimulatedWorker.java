@@ -2,6 +2,7 @@ package io.stoker.simulator.fleet;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.worker.Order;
 import java.util.Optional;
 
@@ -14,6 +15,10 @@ final class SimulatedWorker {
     boolean live;
     boolean started;
     boolean stopping;
+
+    /// False beside primary roles: it runs until it is stopped, and saves nothing.
+    boolean awaited;
+
 
     /// False until it has joined a gang that replaces workers, and after it has left one.
     boolean hasState;
@@ -72,8 +77,8 @@ final class SimulatedWorker {
         utilizationRatio = run.utilizationRatio();
         checkpoint = order.spec().checkpoint();
         keptMillis = kept;
-        runMillis =
-                run.millis() == RunTimes.FOREVER
+        awaited = !RolePrograms.hasPrimary(order.spec()) || RolePrograms.isAwaited(order.spec(), order.gang().rankOf(rank));
+        runMillis = run.millis() == RunTimes.FOREVER || !awaited
                         ? RunTimes.FOREVER
                         : checkpoint.startMillis(kept) + Math.max(0, run.millis() - kept);
         endsAt = 0;

@@ -3,6 +3,7 @@ package io.stoker.simulator.fleet;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.command.Command;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
@@ -138,8 +139,7 @@ final class Workforce {
 
     /// Notes what the worker leaves for the job's next attempt, unless it was told to stop and has
     /// done so.
-    private void left(SimulatedNode node, SimulatedWorker worker, boolean told) {
-        if (worker.stopping) {
+    private void left(SimulatedNode node, SimulatedWorker worker, boolean told) { if (worker.stopping || !worker.awaited) {
             return;
         }
         if (worker.runMillis == RunTimes.FOREVER) {
@@ -180,7 +180,7 @@ final class Workforce {
     /// The first worker that is asked saves for its gang, which stops until all is written.
     void save(SimulatedNode node, Order.AskToSave order) {
         int slot = find(node, order.epoch(), order.rank());
-        if (slot < 0 || !pool.at(slot).started || pool.at(slot).stopping) {
+        if (slot < 0 || !pool.at(slot).started || pool.at(slot).stopping || !pool.at(slot).awaited) {
             return;
         }
         SimulatedWorker worker = pool.at(slot);
@@ -282,7 +282,9 @@ final class Workforce {
         liveWorkers++;
         Membership membership = order.gang().membership();
         boolean together =
-                pacing.active() || order.spec().elastic().active() || !membership.peers().isEmpty();
+                membership.hasRoles()
+                        ? pacing.active() && order.spec().programs().stream().noneMatch(one -> one.group() > 0 && (one.primary() || !RolePrograms.hasPrimary(order.spec())))
+                        : pacing.active() || order.spec().elastic().active() || !membership.peers().isEmpty();
         if (together && worker.runMillis != RunTimes.FOREVER) {
             SharedWork work =
                     shared.computeIfAbsent(order.epoch(), _ -> pacing.work(worker, order));
@@ -343,7 +345,8 @@ final class Workforce {
         long now = timers.now();
         if (!running.isEmpty()) {
             long workerMillis = attempt.workerMillis(now) - ReplacingWork.idleMillis(attempt, now);
-            running.getFirst().work.ifPresent(work -> work.takeOver(workerMillis));
+            long awaitedMillis = RolePrograms.hasPrimary(job.spec()) ? (now - attempt.startedAt()) * RolePrograms.awaitedWorkers(job.spec()) : workerMillis;
+            running.stream().flatMap(one -> one.work.stream()).findFirst().ifPresent(work -> work.takeOver(attempt.startedAt() == 0 ? workerMillis : awaitedMillis));
         }
         for (SimulatedWorker worker : running) {
             if (worker.work.isPresent() && !attempt.roster().hasJoined(worker.rank)) {

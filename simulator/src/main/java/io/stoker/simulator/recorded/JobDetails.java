@@ -10,6 +10,7 @@ import io.stoker.model.WaitFor;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.gang.OnePerNode;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.queue.JobQueues;
@@ -116,7 +117,7 @@ public record JobDetails(
                                         real.worker()
                                                 .gpus()
                                                 .withTypes(job.worker().gpus().types())))
-                .roles(real.roles())
+                .roles(real.roles()).programs(RolePrograms.blanked(real, job.workload()))
                 .topology(real.topology())
                 .elastic(real.elastic())
                 .checkpoint(real.checkpoint().withPath(""))

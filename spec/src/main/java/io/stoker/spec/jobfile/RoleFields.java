@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Reads `roles`: sub-groups of a gang whose workers need or run different things. Each says what its
 /// workers need as a job does; the gang is all of them together, ranks in the order of the list.
@@ -109,7 +110,11 @@ entry.finish();
         String conflict =
                 service ? "a service"
                         : fields.has("map") ? "map"
-                        : job.realm() == Realm.REAL && job.workload() instanceof Workload.Builtin ? "a built-in workload" : "";
+                        : "";
+        if (job.realm() == Realm.REAL && job.workload() instanceof Workload.Builtin builtin) {
+            entries.stream().filter(entry -> Stream.of("run", "setup", "image").anyMatch(entry::has)).findFirst()
+                    .ifPresent(_ -> fields.wrong("workload", "expected run beside roles with run, setup or image, found the built-in workload " + builtin.executor()));
+        }
         if (!conflict.isEmpty()) {
             fields.wrong("roles", "with %s, roles differ only in what their workers need; remove their other keys".formatted(conflict));
         }

@@ -6,6 +6,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.JobNames;
+import io.stoker.cli.verb.RoleOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
@@ -36,7 +37,7 @@ public final class ExecVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "A running job's id or name.");
-        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
+        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank"); RoleOption.declare(spec);
         Options.flag(
                 spec,
                 "Allocate a terminal; this is the default for an interactive shell.",
@@ -65,7 +66,7 @@ public final class ExecVerb extends NamedVerb {
                         client,
                         new JobNames(client, session)
                                 .one(words.getFirst(), JobNames.Match.UNFINISHED),
-                        Query.NONE.with("rank", arguments.textOrNull("--rank")),
+                        Query.NONE.with("rank", RoleOption.rank(arguments).orElse(null)),
                         session);
     }
 }

@@ -24,6 +24,9 @@ record JobPaths(Session session) {
                                 paths instanceof Json.Arr(var items)
                                         ? new Json.Arr(items.stream().map(this::path).toList())
                                         : path(paths)));
+        if (job.get("roles") instanceof Json.Arr(var roles)) {
+            job.put("roles", new Json.Arr(roles.stream().map(role -> withPath(role, "image")).toList()));
+        }
         expand(job, "output", "file");
         expand(job, "checkpoint", "path");
         expand(job, "map", "inputs");
@@ -31,11 +34,16 @@ record JobPaths(Session session) {
     }
 
     private void expand(Map<String, Json> job, String map, String key) {
-        if (job.get(map) instanceof Json.Obj(var written)) {
-            Map<String, Json> members = new LinkedHashMap<>(written);
-            members.computeIfPresent(key, (_, path) -> path(path));
-            job.put(map, new Json.Obj(members));
+        job.computeIfPresent(map, (_, written) -> withPath(written, key));
+    }
+
+    private Json withPath(Json map, String key) {
+        if (!(map instanceof Json.Obj(var written))) {
+            return map;
         }
+        Map<String, Json> members = new LinkedHashMap<>(written);
+        members.computeIfPresent(key, (_, path) -> path(path));
+        return new Json.Obj(members);
     }
 
     private Json path(Json path) {

@@ -164,7 +164,11 @@ public final class JobVerb extends NamedVerb {
                 line("tasks", tasksOf(status.tasks()));
             }
             line("waits for", spec.dependencies());
-            line("runs", workload(spec.workload()));
+            List<JobSpecification.WorkerRole> own = Cells.items(spec.roles()).stream().filter(role -> role.program() != null && role.program().workload() != null).toList();
+            if (own.isEmpty() || own.size() < spec.roles().size()) {
+                line("runs", workload(spec.workload()));
+            }
+            own.forEach(role -> line("runs", role.name() + ": " + workload(Objects.requireNonNull(Objects.requireNonNull(role.program()).workload()))));
             line("commit", commit(Objects.requireNonNullElse(spec.env(), Map.of())));
             line("labels", labels(job.metadata().labels()));
             line("submitted", Cells.time(status.submittedAt()));
@@ -244,15 +248,11 @@ public final class JobVerb extends NamedVerb {
                 return;
             }
             section("Ranks");
-            Table table =
-                    new Table(
-                            List.of(
-                                    Table.Heading.right("  RANK"),
-                                    Table.Heading.left("NODE"),
-                                    Table.Heading.left("GPUS"),
-                                    Table.Heading.left("STATE"),
-                                    Table.Heading.right("EXIT"),
-                                    Table.Heading.left("MESSAGE")));
+            var headings = new ArrayList<>(List.of( Table.Heading.right("  RANK"), Table.Heading.left("NODE"), Table.Heading.left("GPUS"), Table.Heading.left("STATE"), Table.Heading.right("EXIT"), Table.Heading.left("MESSAGE")));
+            if (workers.getFirst().role() != null) {
+                headings.add(1, Table.Heading.left("ROLE"));
+            }
+            Table table = new Table(headings);
             // Replaced workers have a table of their own.
             List<JobStatus.Worker> present =
                     workers.stream()
@@ -266,9 +266,7 @@ public final class JobVerb extends NamedVerb {
                     present.size() > MAX_RANKS && !wide ? summarize(present) : present) {
                 String gpus =
                         String.join(",", worker.gpus().stream().map(String::valueOf).toList());
-                table.row(
-                        List.of(
-                                worker.memberNumber() == null
+                var cells = new ArrayList<>(List.of( worker.memberNumber() == null
                                         ? Integer.toString(worker.rank())
                                         : "  "
                                                 + worker.rank()
@@ -280,6 +278,8 @@ public final class JobVerb extends NamedVerb {
                                 worker.state(),
                                 Objects.toString(worker.exitCode(), "-"),
                                 Cells.text(worker.message())));
+                Optional.ofNullable(worker.role()).ifPresent(role -> cells.add(1, role));
+                table.row(cells);
             }
             table.print(session.out(), session.ink(), 0);
         }

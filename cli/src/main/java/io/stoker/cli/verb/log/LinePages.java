@@ -327,7 +327,7 @@ public final class LinePages {
             String origin =
                     (timed ? time(line) : "")
                             + (isLabelled() ? session.ink().dim("[" + jobId + "] ") : "")
-                            + (several ? rank(line.rank()) : "");
+                            + (several ? rank(line.rank(), line.role()) : "");
             bars.print(line, origin, text, follow);
             return;
         }
@@ -346,8 +346,7 @@ public final class LinePages {
         return session.ink().dim(TIME.format(LocalZone.at(at))) + " ";
     }
 
-    private String rank(int rank) {
-        String text = "[" + rank + "] ";
+    private String rank(int rank, @Nullable String role) { String text = "[" + rank + (role == null ? "" : " " + role) + "] ";
         return switch (rank % 3) {
             case 0 -> session.ink().cyan(text);
             case 1 -> session.ink().yellow(text);

@@ -282,7 +282,7 @@ public final class JobShape {
                 exit.map(WorkerExit::code).orElse(null),
                 exit.map(one -> one.cause().name()).orElse(null),
                 exit.map(WorkerExit::message).orElse(""),
-                ranks.member(allocation.rank()));
+                ranks.member(allocation.rank()), ranks.role(allocation.rank()));
     }
 
     private JobStatus.Attempt attempt(JobImage job, AttemptImage attempt) {

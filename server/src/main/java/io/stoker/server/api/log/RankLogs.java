@@ -20,7 +20,7 @@ record RankLogs(List<WorkerImage> workers, Optional<WorkerImage> omitted) {
     /// @param asked the parameter `rank`; a member number means that worker alone
     /// @param current one worker of each rank
     static RankLogs of(Ranks ranks, String asked, List<WorkerImage> current) {
-        if (!ranks.replaceable() || asked.startsWith("m")) {
+        if (!ranks.replaceable() || asked.matches("m\\d+")) {
             return new RankLogs(current, Optional.empty());
         }
         Set<Integer> wanted = current.stream().map(ranks::rank).collect(Collectors.toSet());
