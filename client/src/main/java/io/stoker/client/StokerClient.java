@@ -65,6 +65,10 @@ public record StokerClient(ServerClient connection) {
         return new Schedules(api("schedules"));
     }
 
+    public Workflows workflows() {
+        return new Workflows(api("workflows"));
+    }
+
     public Services services() {
         return new Services(api("services"));
     }

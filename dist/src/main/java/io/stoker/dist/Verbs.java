@@ -54,6 +54,7 @@ import io.stoker.cli.verb.tool.ConfigVerb;
 import io.stoker.cli.verb.tool.VersionVerb;
 import io.stoker.cli.verb.usage.PriceVerb;
 import io.stoker.cli.verb.usage.UsageVerb;
+import io.stoker.cli.verb.workflow.WorkflowVerb;
 import io.stoker.dist.verb.admin.AgentVerb;
 import io.stoker.dist.verb.admin.AuditVerb;
 import io.stoker.dist.verb.admin.BackupVerb;
@@ -128,6 +129,8 @@ public final class Verbs {
                 new UpdateVerb(),
                 new CheckpointVerb(),
                 ScheduleVerb.verb(),
+                WorkflowVerb.list(),
+                WorkflowVerb.show(),
                 ServiceVerb.listVerb("services"),
                 ServiceVerb.verb(LogsVerb::ofService),
                 new StatusVerb(),

@@ -13,12 +13,18 @@ import java.util.TreeSet;
 /// @param byIndex the arrays of which a task gets the task with its own index
 /// @param awaited the input for whose missing part it waits, 0 for none; -1 is the first of `named`
 /// @param named the named results that it reads, by their keys
+/// @param keyed the jobs in its `inputs` that have a key too
 @RecordBuilder
 public record InputRules(
-        boolean none, List<Long> optional, List<Long> byIndex, long awaited, List<Named> named) {
+        boolean none,
+        List<Long> optional,
+        List<Long> byIndex,
+        long awaited,
+        List<Named> named,
+        List<Keyed> keyed) {
 
     public static final InputRules DEFAULT =
-            new InputRules(false, List.of(), List.of(), 0, List.of());
+            new InputRules(false, List.of(), List.of(), 0, List.of(), List.of());
 
     /// Each takes a mount on the node.
     private static final int MAX_NAMED = 16;
@@ -39,8 +45,21 @@ public record InputRules(
 
         /// {@return the variable that holds its folder}
         public String variable() {
-            return "STOKER_INPUT_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
+            return variableOf(key);
         }
+    }
+
+    /// An entry of the job key `inputs` that names a step of the job's workflow.
+    ///
+    /// @param place in the job's `inputs`
+    public record Keyed(String key, int place) {
+        public String variable() {
+            return variableOf(key);
+        }
+    }
+
+    private static String variableOf(String key) {
+        return "STOKER_INPUT_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     public InputRules {
@@ -56,6 +75,7 @@ public record InputRules(
         }
         optional = List.copyOf(optional);
         byIndex = List.copyOf(byIndex);
+        keyed = List.copyOf(keyed);
     }
 
     public static InputRules of(JobSpec job) {

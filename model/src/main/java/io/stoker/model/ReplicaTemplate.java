@@ -18,6 +18,9 @@ public record ReplicaTemplate(
     /// The label with the service's name.
     public static final String SERVICE = "stoker.io/service";
 
+    /// The label with the service's name on the job of a workflow's step that rolls it out.
+    public static final String ROLLOUT = "stoker.io/rollout";
+
     /// The label with the revision's number.
     public static final String REVISION = "stoker.io/revision";
 
@@ -121,5 +124,10 @@ public record ReplicaTemplate(
         } catch (NumberFormatException malformed) {
             return 0;
         }
+    }
+
+    /// {@return whether a job only stands for a rollout, and is never placed}
+    public static boolean isRollout(JobSpec job) {
+        return job.kind() == JobKind.SERVICE && job.labels().containsKey(ROLLOUT);
     }
 }

@@ -20,6 +20,7 @@ import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.command.UseCommand;
 import io.stoker.model.command.UserCommand;
+import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
@@ -161,6 +162,7 @@ public final class CommandCodec {
                         .ifPresent(key -> body.setIdempotencyKey(RecordCodec.encode(key)));
                 record.setSubmitJob(body);
             }
+            case WorkflowCommand c -> record.setWorkflow(WorkflowCodec.encode(c));
             case Command.SubmitWorkflow c -> record.setSubmitWorkflow(WorkflowCodec.encode(c));
             case Command.CancelJob c ->
                     record.setCancelJob(
@@ -398,6 +400,7 @@ public final class CommandCodec {
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
                 case NAMED_RESULT ->
                         NamedResultCodec.decode(record.getAt(), record.getNamedResult());
+                case WORKFLOW -> WorkflowCodec.decode(record.getAt(), record.getWorkflow());
                 case RECORD_USE, MARK_IDLE, GROW_WORKER -> UseCodec.decode(record);
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());
@@ -449,6 +452,7 @@ public final class CommandCodec {
                                 ? Optional.of(RecordCodec.decode(body.getIdempotencyKey()))
                                 : Optional.empty());
             }
+
             case SUBMIT_WORKFLOW -> WorkflowCodec.decode(at, record.getSubmitWorkflow());
             case CANCEL_JOB -> {
                 var body = record.getCancelJob();

@@ -38,7 +38,7 @@ final class RulesCodec {
                             .setWorker(WordsCodec.encode(role.worker())));
         }
         spec.programs().forEach(program -> message.addPrograms(encode(program)));
-if (!spec.topology().isNone()) {
+        if (!spec.topology().isNone()) {
             message.setTopology(encode(spec.topology()));
         }
         if (!spec.elastic().equals(ElasticRules.NONE)) {
@@ -93,6 +93,10 @@ if (!spec.topology().isNone()) {
                             .addAllInputsByIndex(InputRules.of(spec).byIndex())
                             .setAwaitedInput(InputRules.of(spec).awaited())
                             .setName(spec.results().name())
+                            .addAllKeyedInputs(
+                                    InputRules.of(spec).keyed().stream()
+                                            .map(WorkflowCodec::encode)
+                                            .toList())
                             .addAllNamedInputs(
                                     InputRules.of(spec).named().stream()
                                             .map(NamedResultCodec::encode)
@@ -183,6 +187,11 @@ if (!spec.topology().isNone()) {
                                     results.getAwaitedInput(),
                                     results.getNamedInputsList().stream()
                                             .map(NamedResultCodec::decode)
+                                            .toList(),
+                                    results.getKeyedInputsList().stream()
+                                            .map(one ->
+                                                    new InputRules.Keyed(
+                                                            one.getKey(), one.getPlace()))
                                             .toList()),
                             results.getName()));
         }
@@ -318,9 +327,13 @@ if (!spec.topology().isNone()) {
         };
     }
 
-
     private static RoleProgram.Builder encode(Role.Program program) {
-        RoleProgram.Builder message = RoleProgram.newBuilder().setImage(program.image()).addAllPorts(program.ports()).setGroup(program.group()).setPrimary(program.primary());
+        RoleProgram.Builder message =
+                RoleProgram.newBuilder()
+                        .setImage(program.image())
+                        .addAllPorts(program.ports())
+                        .setGroup(program.group())
+                        .setPrimary(program.primary());
         program.run().ifPresent(run -> message.setRun(WordsCodec.encode(run)));
         program.launch().ifPresent(launch -> message.setLaunch(encode(launch)));
         program.maxRetries().ifPresent(message::setMaxRetries);
@@ -329,7 +342,9 @@ if (!spec.topology().isNone()) {
 
     private static Role.Program decode(RoleProgram message) throws MalformedException {
         return new Role.Program(
-                message.hasRun() ? Optional.of(WordsCodec.decode(message.getRun())) : Optional.empty(),
+                message.hasRun()
+                        ? Optional.of(WordsCodec.decode(message.getRun()))
+                        : Optional.empty(),
                 message.hasLaunch() ? Optional.of(decode(message.getLaunch())) : Optional.empty(),
                 message.getImage(),
                 message.getPortsList(),
@@ -339,11 +354,15 @@ if (!spec.topology().isNone()) {
     }
 
     private static io.stoker.protocol.proto.LaunchRules.Builder encode(LaunchRules launch) {
-        return io.stoker.protocol.proto.LaunchRules.newBuilder().setLauncher(encode(launch.launcher())).setRanksPerWorker(launch.ranksPerWorker()).setImage(launch.image());
+        return io.stoker.protocol.proto.LaunchRules.newBuilder()
+                .setLauncher(encode(launch.launcher()))
+                .setRanksPerWorker(launch.ranksPerWorker())
+                .setImage(launch.image());
     }
 
-    private static LaunchRules decode(io.stoker.protocol.proto.LaunchRules message) throws MalformedException {
-        return new LaunchRules(decode(message.getLauncher()), message.getRanksPerWorker(), message.getImage());
+    private static LaunchRules decode(io.stoker.protocol.proto.LaunchRules message)
+            throws MalformedException {
+        return new LaunchRules(
+                decode(message.getLauncher()), message.getRanksPerWorker(), message.getImage());
     }
-
 }

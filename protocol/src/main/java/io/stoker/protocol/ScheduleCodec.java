@@ -4,6 +4,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.schedule.CronRule;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.workflow.Workflow;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.OverlapRecord;
 import io.stoker.protocol.proto.ScheduleImageRecord;
@@ -18,18 +19,22 @@ final class ScheduleCodec {
     private ScheduleCodec() {}
 
     static ScheduleRecord encode(ScheduleSpec schedule) {
-        return ScheduleRecord.newBuilder()
-                .setName(schedule.name())
-                .setCron(schedule.cron().expression())
-                .setZone(schedule.cron().zone())
-                .setOverlap(
-                        switch (schedule.overlap()) {
-                            case SKIP -> OverlapRecord.OVERLAP_SKIP;
-                            case QUEUE -> OverlapRecord.OVERLAP_QUEUE;
-                        })
-                .setPaused(schedule.paused())
-                .setJob(WordsCodec.encode(schedule.job()))
-                .build();
+        var record =
+                ScheduleRecord.newBuilder()
+                        .setName(schedule.name())
+                        .setCron(schedule.cron().expression())
+                        .setZone(schedule.cron().zone())
+                        .setOverlap(
+                                switch (schedule.overlap()) {
+                                    case SKIP -> OverlapRecord.OVERLAP_SKIP;
+                                    case QUEUE -> OverlapRecord.OVERLAP_QUEUE;
+                                })
+                        .setPaused(schedule.paused());
+        schedule.workflow()
+                .ifPresentOrElse(
+                        workflow -> record.setWorkflow(WorkflowCodec.encode(workflow)),
+                        () -> record.setJob(WordsCodec.encode(schedule.job())));
+        return record.build();
     }
 
     static CommandRecord.PutSchedule encode(Command.PutSchedule command) {
@@ -43,6 +48,10 @@ final class ScheduleCodec {
     }
 
     static ScheduleSpec decode(ScheduleRecord record) throws MalformedException {
+        Optional<Workflow> workflow =
+                record.hasWorkflow()
+                        ? Optional.of(WorkflowCodec.decode(record.getWorkflow()))
+                        : Optional.empty();
         return new ScheduleSpec(
                 record.getName(),
                 new CronRule(record.getCron(), record.getZone()),
@@ -53,7 +62,10 @@ final class ScheduleCodec {
                             throw WordsCodec.unknown("overlap", record.getOverlapValue());
                 },
                 record.getPaused(),
-                WordsCodec.decode(record.getJob()));
+                workflow.isPresent()
+                        ? workflow.get().jobs().getFirst()
+                        : WordsCodec.decode(record.getJob()),
+                workflow);
     }
 
     static ScheduleImageRecord encode(ScheduleImage image) {

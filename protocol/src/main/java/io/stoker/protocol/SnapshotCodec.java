@@ -47,6 +47,7 @@ import io.stoker.model.service.HeldName;
 import io.stoker.model.service.LoadHistory;
 import io.stoker.model.service.Service;
 import io.stoker.model.usage.UsageEntry;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.health.NodeFaultsCodec;
 import io.stoker.protocol.proto.EndRecord;
@@ -184,6 +185,8 @@ public final class SnapshotCodec {
             case JobResult one -> PieceRecord.newBuilder().setJobResult(ResultCodec.encode(one));
             case NamedResult one ->
                     PieceRecord.newBuilder().setNamedResult(NamedResultCodec.encode(one));
+            case WorkflowRun run ->
+                    PieceRecord.newBuilder().setWorkflowRun(WorkflowCodec.encode(run));
             case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
             case LoadHistory history ->
                     PieceRecord.newBuilder().setLoadHistory(ServiceCodec.encode(history));
@@ -459,6 +462,7 @@ public final class SnapshotCodec {
                         resources.add(
                                 new UserId(piece.getUserId().getUser(), piece.getUserId().getId()));
                 case JOB_RESULT -> resources.add(ResultCodec.decode(piece.getJobResult()));
+                case WORKFLOW_RUN -> resources.add(WorkflowCodec.decode(piece.getWorkflowRun()));
                 case NAMED_RESULT -> resources.add(NamedResultCodec.decode(piece.getNamedResult()));
                 case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));

@@ -34,6 +34,7 @@ final class NodeExamples {
                     FILE,
                     new PendingNotification(7, 8, 9, JobState.FAILED, 3, "exit code 3"),
                     ResultExamples.RESULT,
+                    WorkflowExamples.RUN,
                     new DeferredDrain(2, DrainSource.HOOK, "prolog failed"),
                     WAITING.withState(NodeTestStatus.State.FAILED, "slow"),
                     WAITING.withResult(RESULT)

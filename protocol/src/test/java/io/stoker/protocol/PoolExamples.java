@@ -129,6 +129,7 @@ final class PoolExamples {
         addReplacements(at, all);
         NodeExamples.addCommands(at, all);
         ResultExamples.addCommands(at, all);
+        WorkflowExamples.addCommands(at, all);
         return all;
     }
 

@@ -100,7 +100,11 @@ abstract class RandomJobs extends RandomValues {
                                     .roles(
                                             List.of(
                                                     new Role("server", 1, request()),
-                                                    new Role(text(1, 64), 2, request()))).programs(draws.happens(0.5) ? List.of() : List.of(Role.Program.OF_JOB, program()))
+                                                    new Role(text(1, 64), 2, request())))
+                                    .programs(
+                                            draws.happens(0.5)
+                                                    ? List.of()
+                                                    : List.of(Role.Program.OF_JOB, program()))
                                     .build();
                     default ->
                             spec.withArray(
@@ -147,7 +151,10 @@ abstract class RandomJobs extends RandomValues {
                                             new InputRules.Named(
                                                     "model",
                                                     new VersionName(
-                                                            "ada", "llm", promised.size() - 1))));
+                                                            "ada", "llm", promised.size() - 1))),
+                            promised.size() < 2
+                                    ? List.of()
+                                    : List.of(new InputRules.Keyed("data", promised.size())));
             spec =
                     spec.withResults(
                             new ResultRules(
@@ -257,16 +264,15 @@ abstract class RandomJobs extends RandomValues {
         };
     }
 
-
     private Role.Program program() {
         return new Role.Program(
                 Optional.of(new Workload.Exec(List.of(text(1, 9)))),
-                Optional.of(new LaunchRules(LaunchRules.Launcher.RANKS, 2)).filter(_ -> draws.happens(0.5)),
+                Optional.of(new LaunchRules(LaunchRules.Launcher.RANKS, 2))
+                        .filter(_ -> draws.happens(0.5)),
                 text(0, 9),
                 list(3, () -> text(1, 9)),
                 Optional.of(0).filter(_ -> draws.happens(0.5)),
                 one(new Integer[] {0, 1, 2}),
                 draws.happens(0.5));
     }
-
 }

@@ -123,6 +123,9 @@ final class ResultSteps {
             }
             if (!folders.isEmpty()) {
                 launch.variables.put("STOKER_INPUT_DIR", folders.getFirst().toString());
+                for (InputRules.Keyed one : InputRules.of(launch.job()).keyed()) {
+                    launch.variables.put(one.variable(), folders.get(one.place()).toString());
+                }
                 launch.variables.put(
                         "STOKER_INPUT_DIRS",
                         folders.stream().map(Path::toString).collect(Collectors.joining(":")));

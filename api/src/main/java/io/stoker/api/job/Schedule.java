@@ -9,7 +9,7 @@ import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("A job that runs by a cron rule.")
+@Doc("A job or workflow that runs by a cron rule.")
 @RecordBuilder
 public record Schedule(
         String apiVersion,
@@ -32,12 +32,17 @@ public record Schedule(
             String zone,
             @Values({"skip", "queue"}) String overlap,
             boolean paused,
-            JobSpecification job) {}
+            @Doc("of a workflow, its first") JobSpecification job,
+            @Doc("of a workflow") @Omitted @Nullable List<SubmittedWorkflow.Step> steps) {}
 
     public record Status(
             List<String> nextTimes,
             @Timestamp @Nullable String waitingDueAt,
             @Doc("newest first") List<Run> runs) {}
 
-    public record Run(@Timestamp @Nullable String dueAt, long jobId, @Nullable String state) {}
+    public record Run(
+            @Timestamp @Nullable String dueAt,
+            long jobId,
+            @Nullable String state,
+            @Doc("the id of a workflow's run") @Omitted @Nullable String workflow) {}
 }

@@ -7,7 +7,8 @@ import io.stoker.api.schema.SchemaName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-@Doc("Several jobs that are submitted together, all or none.")
+@Doc(
+        "Several jobs that are submitted together, all or none. Keys of a job file at the top apply to all of them, and `schedule` to the workflow.")
 @RequestBody
 @SchemaName("WorkflowFile")
 public record WorkflowSubmission(

@@ -27,6 +27,8 @@ public record JobNames(StokerClient client, Session session) {
     public static final String UNIQUE_HELP =
             "Ids, tasks such as 12_[6-7], or names that only one of your jobs has";
 
+    public static final String RUN_HELP = "; or a workflow's run, such as w12.";
+
     /// The server's match ignores letter case, so its first result may be another name.
     private static final int MAX_CANDIDATES = 100;
 
@@ -62,6 +64,31 @@ public record JobNames(StokerClient client, Session session) {
             return Optional.of(tasks.getFirst());
         }
         return name.matches("|\\d+(_\\d+)?") ? Optional.of(name) : named(name, match);
+    }
+
+    /// {@return the id of the workflow's run that a word stands for} A job's name wins, unless the
+    /// word begins with `workflow/`.
+    public Optional<String> run(String word) {
+        String name = word.replaceFirst("^workflow/", "");
+        boolean forced = !name.equals(word);
+        if (!forced && (isRange(word) || word.matches("|job/.*|\\d+(_\\d+)?|\\.+"))) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.ofNullable(
+                            client.workflows().find(name, session.user()).value().metadata().id())
+                    .filter(_ -> forced || named(name, Match.NEWEST).isEmpty());
+        } catch (ClientException failure) {
+            if (!forced && isUnknown(failure)) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    private static boolean isUnknown(ClientException failure) {
+        return failure.kind() == ClientException.Kind.NOT_FOUND
+                || failure.kind() == ClientException.Kind.INVALID;
     }
 
     /// {@return the ids of all jobs that the word stands for}
@@ -201,8 +228,7 @@ public record JobNames(StokerClient client, Session session) {
             read.run();
             return true;
         } catch (ClientException failure) {
-            if (failure.kind() == ClientException.Kind.NOT_FOUND
-                    || failure.kind() == ClientException.Kind.INVALID) {
+            if (isUnknown(failure)) {
                 return false;
             }
             throw failure;

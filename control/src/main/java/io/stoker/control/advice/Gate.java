@@ -14,6 +14,7 @@ import io.stoker.model.WaitFor;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.result.InputWaits;
+import io.stoker.model.workflow.RollingOut;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,8 @@ record Gate(PendingReason reason, String change) {
                 .ifPresent(reason -> gates.add(new Gate(reason, "pods that can start")));
         InputWaits.waitReason(job.spec())
                 .ifPresent(reason -> gates.add(new Gate(reason, "inputs: none")));
+        RollingOut.of(job.spec())
+                .ifPresent(reason -> gates.add(new Gate(reason, "a finished rollout")));
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause() != null && job.cause() != Cause.REQUEUED;
             gates.add(paused(backoff, job.spec().time(), job.pausedUntil()));

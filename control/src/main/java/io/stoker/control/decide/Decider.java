@@ -23,6 +23,7 @@ import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.command.UseCommand;
 import io.stoker.model.command.UserCommand;
+import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.identity.Timeline;
 import io.stoker.model.policy.PolicySpec;
@@ -43,6 +44,7 @@ public final class Decider {
         return switch (command) {
             case Command.SubmitJob c -> JobDecisions.submit(state, c);
             case Command.SubmitWorkflow c -> WorkflowDecisions.submit(state, c);
+            case WorkflowCommand c -> WorkflowDecisions.decide(state, c);
             case Command.CancelJob c -> JobDecisions.cancel(state, c);
             case Command.ForceCancelJob c -> JobDecisions.forceCancel(state, c);
             case Command.HoldJob c -> JobDecisions.hold(state, c);

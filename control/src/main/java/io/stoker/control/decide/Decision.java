@@ -43,4 +43,8 @@ public record Decision(
     static Decision nothing(String why) {
         return refused(new Rejection.NothingToDo(why));
     }
+
+    Decision withEvents(List<Event> all) {
+        return new Decision(all, rejection, subject, replayed, refused);
+    }
 }

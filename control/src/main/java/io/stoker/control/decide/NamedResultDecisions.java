@@ -204,7 +204,7 @@ final class NamedResultDecisions {
                                         .filter(one -> reads.test(one.spec().template().job()))
                                         .map(one -> "service " + one.name()),
                                 state.schedules().values().stream()
-                                        .filter(one -> reads.test(one.spec().job()))
+                                        .filter(one -> one.spec().jobs().stream().anyMatch(reads))
                                         .map(one -> "schedule " + one.spec().name()),
                                 state.results().readers().stream()
                                         .filter(id ->

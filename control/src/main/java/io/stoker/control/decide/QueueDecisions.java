@@ -77,7 +77,7 @@ final class QueueDecisions {
                             .formatted(jobs[0]));
         }
         for (ScheduleImage schedule : state.schedules().values()) {
-            if (schedule.spec().job().queue().equals(c.name())) {
+            if (schedule.spec().jobs().stream().anyMatch(job -> job.queue().equals(c.name()))) {
                 return inUse(
                         c.name(),
                         "schedule %s submits to it; delete that, or change its queue"

@@ -10,9 +10,12 @@ import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.workflow.Workflow;
+import io.stoker.model.workflow.WorkflowRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Decisions about schedules. The state keeps each schedule's next due time, and a run moves it on:
 /// so one due time makes one job, however many leaders propose it.
@@ -35,7 +38,12 @@ public final class ScheduleDecisions {
         Optional<Rejection> refusal =
                 pauses
                         ? Optional.empty()
-                        : JobAdmission.queueRefuses(state, JobAdmission.withDefaults(state, job));
+                        : c.schedule().jobs().stream()
+                                .flatMap(one ->
+                                        JobAdmission.queueRefuses(
+                                                state, JobAdmission.withDefaults(state, one))
+                                                .stream())
+                                .findFirst();
         if (refusal.isPresent()) {
             return Decision.refused(refusal.get());
         }
@@ -96,8 +104,13 @@ public final class ScheduleDecisions {
                 state.has(ClusterFeature.RESERVED_NAMES)
                         ? ReservedNames.ofScheduledRun(schedule.spec().job())
                         : schedule.spec().job();
-        var wish = new Command.SubmitJob(c.at(), job, Optional.empty());
-        Decision made = JobDecisions.submit(state, wish);
+        Decision made =
+                schedule.spec().workflow().orElse(null) instanceof Workflow workflow
+                        ? WorkflowDecisions.submit(
+                                state,
+                                new Command.SubmitWorkflow(c.at(), workflow, Optional.empty()))
+                        : JobDecisions.submit(
+                                state, new Command.SubmitJob(c.at(), job, Optional.empty()));
         if (made.events().isEmpty()) {
             String why = made.rejection().map(Rejection::message).orElse("no job was made");
             return skipped(c, nextAt, false, why);
@@ -114,12 +127,15 @@ public final class ScheduleDecisions {
 
     /// {@return whether nothing of the last run is left to wait for}
     public static boolean lastRunEnded(ClusterState state, ScheduleImage schedule) {
-        return schedule.lastRun()
-                .map(run -> state.jobs().get(run.jobId()))
-                .map(job ->
+        return schedule.lastRun().stream()
+                .flatMap(run ->
+                        state.workflows().get(run.jobId()) instanceof WorkflowRun workflow
+                                ? workflow.steps().stream().map(WorkflowRun.Step::jobId)
+                                : Stream.of(run.jobId()))
+                .flatMap(id -> Stream.ofNullable(state.jobs().get(id)))
+                .allMatch(job ->
                         state.has(ClusterFeature.SCHEDULES_AWAIT_STOPS)
                                 ? job.over()
-                                : job.state().terminal())
-                .orElse(true);
+                                : job.state().terminal());
     }
 }

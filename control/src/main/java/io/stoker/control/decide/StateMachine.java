@@ -65,6 +65,7 @@ public final class StateMachine {
                             ? withEnds(at, plan, withReplacements(at, plan, place(at, plan)))
                             : decide(at, command);
             decision = withInputs(at, withVersions(at, withNodeTests(at, decision)));
+            decision = state.workflows().isEmpty() ? decision : withWorkflows(at, decision);
         } catch (RuntimeException bug) {
             throw new Invariant.CommandFailure(bug);
         }
@@ -121,12 +122,7 @@ public final class StateMachine {
         if (all.size() == decision.events().size()) {
             return decision;
         }
-        return new Decision(
-                all,
-                decision.rejection(),
-                decision.subject(),
-                decision.replayed(),
-                decision.refused());
+        return decision.withEvents(all);
     }
 
     /// Forgets ended jobs and keys that exceed their bytes.
@@ -157,12 +153,7 @@ public final class StateMachine {
                 add(at, next, all);
             } while (!next.isEmpty());
         }
-        return new Decision(
-                all,
-                decision.rejection(),
-                decision.subject(),
-                decision.replayed(),
-                decision.refused());
+        return decision.withEvents(all);
     }
 
     /// Begins a version for each job with the key `result` that has completed.
@@ -176,14 +167,7 @@ public final class StateMachine {
                 add(at, List.of(saved), all);
             }
         }
-        return all == decision.events()
-                ? decision
-                : new Decision(
-                        all,
-                        decision.rejection(),
-                        decision.subject(),
-                        decision.replayed(),
-                        decision.refused());
+        return all == decision.events() ? decision : decision.withEvents(all);
     }
 
     /// Lets jobs wait for inputs, or go on. A job that fails for a deleted one may release others.
@@ -200,12 +184,22 @@ public final class StateMachine {
             news = next.isEmpty() ? next : withConsequences(at, Decision.done(next, 0)).events();
             all.addAll(news);
         }
-        return new Decision(
-                all,
-                decision.rejection(),
-                decision.subject(),
-                decision.replayed(),
-                decision.refused());
+        return decision.withEvents(all);
+    }
+
+    /// The end of a step may skip others or begin a rollout, which has consequences of its own.
+    private Decision withWorkflows(long at, Decision decision) {
+        var all = new ArrayList<>(decision.events());
+        for (List<Event> news = decision.events(); !news.isEmpty(); ) {
+            var next = new ArrayList<Event>();
+            new WorkflowProgress(state, at, events -> add(at, events, next)).follow(news);
+            news =
+                    next.isEmpty()
+                            ? next
+                            : withInputs(at, withConsequences(at, Decision.done(next, 0))).events();
+            all.addAll(news);
+        }
+        return decision.withEvents(all);
     }
 
     /// Applies what follows for node tests in the same entry, so that no job starts in between.
@@ -219,12 +213,7 @@ public final class StateMachine {
             add(at, next, all);
             next = NodeTestProgress.next(state, next);
         }
-        return new Decision(
-                all,
-                decision.rejection(),
-                decision.subject(),
-                decision.replayed(),
-                decision.refused());
+        return decision.withEvents(all);
     }
 
     private void evolve(long at, List<Event> events) {

@@ -203,6 +203,10 @@ final class UpdateDecisions {
                 ended.stream()
                         .flatMap(one -> refusesRerun(state, job, one).stream())
                         .findFirst()
+                        .or(() ->
+                                c.held()
+                                        ? Optional.empty()
+                                        : WorkflowReruns.refusesSkipped(state, job))
                         .or(() -> JobAdmission.refusesAgain(state, ended.getFirst().spec()))
                         .or(() -> QueueChecks.tooManyWaiting(state, job.spec(), ended.size()));
         var events = new ArrayList<Event>();
@@ -242,7 +246,7 @@ final class UpdateDecisions {
     }
 
     /// A deadline and the refusals of nodes belong to the earlier run.
-    private static List<Event> reopened(ClusterState state, Job job, String by) {
+    static List<Event> reopened(ClusterState state, Job job, String by) {
         var events = new ArrayList<Event>(List.of(new Event.JobReopened(job.id(), by)));
         if (!state.has(ClusterFeature.RERUNS)) {
             return events;

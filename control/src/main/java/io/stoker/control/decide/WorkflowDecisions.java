@@ -8,17 +8,24 @@ import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
+import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.event.Event;
+import io.stoker.model.event.WorkflowEvent;
+import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.workflow.Workflow;
+import io.stoker.model.workflow.WorkflowRun;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
-/// Decisions about workflows. Nothing is remembered of one but its jobs, which wait for each other
-/// by number like any others.
+/// Decides the commands about workflows. Their jobs wait for each other by number like any others;
+/// [WorkflowProgress] does the rest.
 final class WorkflowDecisions {
 
     private WorkflowDecisions() {}
@@ -33,14 +40,21 @@ final class WorkflowDecisions {
         var events = new ArrayList<Event>(steps.size() + 1);
         var added = new LinkedHashMap<List<String>, Long>();
         for (int i = 0; i < steps.size(); i++) {
-            JobSpec job = JobAdmission.withDefaults(state, steps.get(i).job());
+            Optional<ServiceSpec> service = steps.get(i).service();
+            // Replicas get the defaults of the time when they are made.
+            JobSpec job =
+                    service.isPresent()
+                            ? steps.get(i).job()
+                            : JobAdmission.withDefaults(state, steps.get(i).job());
             long tasks =
                     added.merge(
                             List.of(job.queue(), job.user()),
                             (long) QueueChecks.taskCount(job),
                             Long::sum);
             Optional<Rejection> refusal =
-                    JobAdmission.refuses(state, job)
+                    (service.isPresent()
+                                    ? RolloutSteps.refuses(state, service.get())
+                                    : JobAdmission.refuses(state, job))
                             .or(() -> QueueChecks.tooManyWaiting(state, job, tasks));
             long now = Math.max(c.at(), state.lastAt());
             refusal = refusal.or(() -> PromiseDecisions.refusesInWorkflow(state, now, job));
@@ -56,12 +70,91 @@ final class WorkflowDecisions {
                             numbers.get(i),
                             PriceDecisions.withBestStart(
                                     state,
-                                    waiting(new Workflow.Step(job, steps.get(i).needs()), numbers),
+                                    waiting(
+                                            new Workflow.Step(
+                                                    labelled(state, job, service),
+                                                    steps.get(i).needs()),
+                                            numbers),
                                     c.at()),
                             c.at()));
         }
+        if (state.has(ClusterFeature.WORKFLOW_RUNS)) {
+            events.add(new WorkflowEvent.RunChanged(run(c, numbers)));
+        }
         Keys.remember(state, c.at(), c.idempotencyKey(), numbers.getFirst(), events);
         return Decision.done(events, numbers.getFirst());
+    }
+
+    private static JobSpec labelled(
+            ClusterState state, JobSpec job, Optional<ServiceSpec> service) {
+        if (!state.has(ClusterFeature.WORKFLOW_RUNS)) {
+            return job;
+        }
+        var labels = new TreeMap<>(job.labels());
+        labels.put(WorkflowRun.LABEL, WorkflowRun.text(state.nextJobId()));
+        service.ifPresent(one -> labels.put(ReplicaTemplate.ROLLOUT, one.name()));
+        return job.withLabels(labels);
+    }
+
+    private static WorkflowRun run(Command.SubmitWorkflow c, List<Long> numbers) {
+        var steps = new ArrayList<WorkflowRun.Step>();
+        for (Workflow.Step step : c.workflow().steps()) {
+            JobSpec job = step.job();
+            steps.add(
+                    new WorkflowRun.Step(
+                            job.name(),
+                            numbers.get(steps.size()),
+                            job.array().map(ArrayRules::count).orElse(0),
+                            job.queue(),
+                            step.needs(),
+                            WorkflowRun.Outcome.OPEN,
+                            step.service()
+                                    .map(one ->
+                                            one.withTemplate(
+                                                    one.template()
+                                                            .withJob(JobSpec.named(job.name())))),
+                            0));
+        }
+        return new WorkflowRun(
+                numbers.getFirst(),
+                c.workflow().name(),
+                c.workflow().jobs().getFirst().user(),
+                c.at(),
+                0,
+                steps);
+    }
+
+    static Decision decide(ClusterState state, WorkflowCommand command) {
+        if (!(state.workflows().get(command.runId()) instanceof WorkflowRun run)) {
+            return Decision.refused(new Rejection.UnknownJob(command.runId()));
+        }
+        return switch (command) {
+            case WorkflowCommand.CancelWorkflow c -> cancel(state, run, c);
+            case WorkflowCommand.RequeueWorkflow c -> WorkflowReruns.requeue(state, run, c);
+        };
+    }
+
+    private static Decision cancel(
+            ClusterState state, WorkflowRun run, WorkflowCommand.CancelWorkflow c) {
+        var events = new ArrayList<Event>();
+        for (WorkflowRun.Step step : run.steps()) {
+            Decision one =
+                    c.force()
+                            ? JobDecisions.forceCancel(
+                                    state,
+                                    new Command.ForceCancelJob(
+                                            c.at(), step.jobId(), c.by(), c.reason()))
+                            : JobDecisions.cancel(
+                                    state,
+                                    new Command.CancelJob(
+                                            c.at(), step.jobId(), c.by(), c.reason()));
+            events.addAll(one.events());
+        }
+        return events.isEmpty()
+                ? Decision.refused(
+                        new Rejection.UpdateRefused(
+                                "workflow %s has ended".formatted(WorkflowRun.text(run.id()))))
+                : Decision.done(events, run.id());
     }
 
     private static JobSpec waiting(Workflow.Step step, List<Long> numbers) {

@@ -14,6 +14,7 @@ import io.stoker.model.event.NamedResultChanged;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.identity.Timeline;
 import io.stoker.model.plan.Plan;
 import io.stoker.scheduler.CycleLimits;
@@ -374,6 +375,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobResumed _,
                     InputAwaited _,
                     NamedResultChanged _,
+                    WorkflowEvent _,
                     Event.PriorityChanged _,
                     Event.TimeLimitChanged _,
                     Event.QueueOfJobChanged _,

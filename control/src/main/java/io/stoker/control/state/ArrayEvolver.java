@@ -7,6 +7,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.event.Event;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Applies to arrays what events say about them and their tasks.
@@ -184,5 +185,15 @@ public final class ArrayEvolver {
     private static ArrayProgress tasksOf(Job task) {
         Job array = Invariant.present(task.array, "job %d is no task", task.id, 0);
         return Invariant.present(array.tasks, "job %d is no array", array.id, 0);
+    }
+
+    /// The tasks that ended with their array wait again, and the array has yet to start.
+    static void restReopened(ClusterState state, long arrayId) {
+        Job array = Invariant.present(state.jobs.get(arrayId), "no array %d", arrayId, 0);
+        Invariant.present(array.tasks, "job %d is no array", arrayId, 0)
+                .reopenRest(place ->
+                        Optional.ofNullable(state.jobs.get(ArrayTask.numberOf(arrayId, place)))
+                                .map(Job::state));
+        array.firstStartedAt = 0;
     }
 }

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 
 /// How far an array is. A task that nothing tells apart from the others has no record of its own:
 /// its place is a bit that is not set. So a waiting array costs the same however many tasks it has.
@@ -157,6 +159,22 @@ public final class ArrayProgress implements WaitingTasks {
         begun += rest;
         ends[state.ordinal()] += rest;
         from = size;
+    }
+
+    /// All tasks have ended; those that have no record and did not succeed wait again.
+    void reopenRest(IntFunction<Optional<JobState>> recorded) {
+        Arrays.fill(ends, 0);
+        for (int place = 0; place < size; place++) {
+            if (recorded.apply(place).orElse(succeeded(place) ? JobState.COMPLETED : null)
+                    instanceof JobState state) {
+                ended.set(place);
+                ends[state.ordinal()]++;
+            }
+        }
+        left = (BitSet) ended.clone();
+        leftCount = endedCount = begun = ended.cardinality();
+        allBegunAt = allEnded() ? allBegunAt : 0;
+        from = 0;
     }
 
     /// Calls with each place whose task has a record of its own and has not ended, ascending.

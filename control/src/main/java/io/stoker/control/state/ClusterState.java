@@ -1,7 +1,6 @@
 package io.stoker.control.state;
 
 import io.stoker.control.account.Accountant;
-import io.stoker.control.account.Booking;
 import io.stoker.control.bounds.SharedParts;
 import io.stoker.control.digest.StateDigest;
 import io.stoker.model.JobSpec;
@@ -40,7 +39,6 @@ import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -111,6 +109,7 @@ public final class ClusterState {
     final UserIdTable userIds = new UserIdTable();
     final ResultTable results = new ResultTable();
     final NamedResultTable namedResults = new NamedResultTable();
+    final WorkflowTable workflows = new WorkflowTable();
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -140,7 +139,8 @@ public final class ClusterState {
                     deferredDrains,
                     userIds,
                     results,
-                    namedResults);
+                    namedResults,
+                    workflows);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel;
@@ -517,6 +517,10 @@ public final class ClusterState {
         return namedResults;
     }
 
+    public WorkflowTable workflows() {
+        return workflows;
+    }
+
     public SecretTable secrets() {
         return secrets;
     }
@@ -556,15 +560,6 @@ public final class ClusterState {
     /// Sets who is told of every booking and of every job's end from now on.
     public void reportTo(Accountant listener) {
         accountant = listener;
-    }
-
-    /// {@return what workers hold now and have not been charged for, as bookings until `at`}
-    public List<Booking> openBookings(long at) {
-        List<Booking> open = new ArrayList<>();
-        for (Node node : nodes()) {
-            node.holders().forEach(worker -> open.add(Ledger.booking(node, worker, at, 0)));
-        }
-        return open;
     }
 
     void setFeatureLevel(int level) {

@@ -15,6 +15,7 @@ import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
 import io.stoker.model.event.UserEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.image.StateImage.KeyImage;
 import java.util.Optional;
 
@@ -72,6 +73,7 @@ public final class Evolver {
             case Event.UsageChanged e -> state.tokenUsage.evolve(state, e);
             case ResultChanged e -> ResultEvolver.changed(state, e.result());
             case NamedResultChanged e -> state.namedResults.changed(state, e.result());
+            case WorkflowEvent e -> state.workflows.evolve(state, e);
             case SecretEvent e -> state.secrets.evolve(state, e);
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);

@@ -4,6 +4,7 @@ import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Admission;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.WaitFor;
@@ -292,7 +293,9 @@ final class JobEvolver {
         state.waits.remove(job);
         state.waits.refresh(job);
         Ledger.reportIfOver(state, job);
-        if (job.state == JobState.COMPLETED && job.tasks == null) {
+        if (job.state == JobState.COMPLETED
+                && job.tasks == null
+                && !ReplicaTemplate.isRollout(job.spec)) {
             state.pending.learn(job.progress().attainedGpuMillis());
         }
     }

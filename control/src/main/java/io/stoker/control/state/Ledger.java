@@ -17,12 +17,13 @@ import io.stoker.model.interactive.Interactive;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.measure.MeasuredUse;
 import io.stoker.model.power.GpuPower;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Who holds which GPU, and for how long. [#hold], [#move] and [#release] are the only doors to the
 /// free index for workers, so invariants I1 (no share is held twice) and I6 (every GPU-second is
 /// accounted once) have one place to be kept.
-final class Ledger {
+public final class Ledger {
 
     private Ledger() {}
 
@@ -294,5 +295,14 @@ final class Ledger {
                     getOrDefault(e.name(), new RateImage(new Rate(e.name(), List.of()))).rate();
             store(state, new RateImage(before.with(e.period())));
         }
+    }
+
+    /// {@return what workers hold now and have not been charged for, as bookings until `at`}
+    public static List<Booking> openBookings(ClusterState state, long at) {
+        List<Booking> open = new ArrayList<>();
+        for (Node node : state.nodes()) {
+            node.holders().forEach(worker -> open.add(booking(node, worker, at, 0)));
+        }
+        return open;
     }
 }

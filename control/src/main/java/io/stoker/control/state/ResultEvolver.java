@@ -143,7 +143,13 @@ public final class ResultEvolver {
         }
         if (!change.by().isEmpty()) {
             JobSpec other = next.withInputs(change.dependencies().endedJobs());
-            return InputRules.bound(InputRules.of(other).withAwaited(0).applyTo(other));
+            // The places of keyed inputs are those of the earlier dependencies.
+            return InputRules.bound(
+                    InputRulesBuilder.builder(InputRules.of(other))
+                            .awaited(0)
+                            .keyed(List.of())
+                            .build()
+                            .applyTo(other));
         }
         if (!job.dependencies().any() || !change.dependencies().isNone()) {
             return next;

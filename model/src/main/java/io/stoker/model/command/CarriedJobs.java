@@ -2,11 +2,9 @@ package io.stoker.model.command;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
-import io.stoker.model.schedule.ScheduleSpec;
-import io.stoker.model.schedule.ScheduleSpecBuilder;
-import io.stoker.model.workflow.Workflow;
-import java.util.ArrayList;
+import io.stoker.model.service.ServiceSpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 
@@ -18,11 +16,21 @@ public final class CarriedJobs {
     public static List<JobSpec> of(Command command) {
         return switch (command) {
             case Command.SubmitJob c -> List.of(c.spec());
-            case Command.SubmitWorkflow c ->
-                    c.workflow().steps().stream().map(Workflow.Step::job).toList();
-            case Command.PutSchedule c -> List.of(c.schedule().job());
+            case Command.SubmitWorkflow c -> c.workflow().jobs();
+            case Command.PutSchedule c -> c.schedule().jobs();
             case ServiceCommand.PutService c -> List.of(c.spec().template().job());
             default -> List.of();
+        };
+    }
+
+    /// {@return the service whose replicas run the job at this place of [#of]}
+    public static Optional<ServiceSpec> serviceAt(Command command, int place) {
+        return switch (command) {
+            case ServiceCommand.PutService c -> Optional.of(c.spec());
+            case Command.SubmitWorkflow c -> c.workflow().steps().get(place).service();
+            case Command.PutSchedule c ->
+                    c.schedule().workflow().flatMap(one -> one.steps().get(place).service());
+            default -> Optional.empty();
         };
     }
 
@@ -31,20 +39,16 @@ public final class CarriedJobs {
         return switch (command) {
             case Command.SubmitJob c ->
                     new Command.SubmitJob(c.at(), jobs.getFirst(), c.idempotencyKey());
-            case Command.SubmitWorkflow c -> {
-                var steps = new ArrayList<Workflow.Step>();
-                for (Workflow.Step step : c.workflow().steps()) {
-                    steps.add(new Workflow.Step(jobs.get(steps.size()), step.needs()));
-                }
-                yield new Command.SubmitWorkflow(
-                        c.at(), new Workflow(c.workflow().name(), steps), c.idempotencyKey());
-            }
-            case Command.PutSchedule c -> {
-                ScheduleSpec old = c.schedule();
-                var schedule = ScheduleSpecBuilder.builder(old).job(jobs.getFirst()).build();
-                yield new Command.PutSchedule(
-                        c.at(), schedule, c.nextAt(), c.by(), c.idempotencyKey());
-            }
+            case Command.SubmitWorkflow c ->
+                    new Command.SubmitWorkflow(
+                            c.at(), c.workflow().withJobs(jobs), c.idempotencyKey());
+            case Command.PutSchedule c ->
+                    new Command.PutSchedule(
+                            c.at(),
+                            c.schedule().withJobs(jobs),
+                            c.nextAt(),
+                            c.by(),
+                            c.idempotencyKey());
             case ServiceCommand.PutService c -> {
                 ReplicaTemplate template = c.spec().template().withJob(jobs.getFirst());
                 yield ServiceCommandPutServiceBuilder.builder(c)

@@ -66,6 +66,16 @@ public final class RequiredFeature {
                     ResultCommand.ReportFiles _,
                     ResultCommand.SealParts _ ->
                     ClusterFeature.SEALED_RESULTS;
+            case WorkflowCommand.CancelWorkflow _, WorkflowCommand.RequeueWorkflow _ ->
+                    ClusterFeature.WORKFLOW_RUNS;
+            case Command.PutSchedule c when c.schedule().workflow().isPresent() ->
+                    ClusterFeature.WORKFLOW_RUNS;
+            case Command.SubmitWorkflow c
+                    when c.workflow().steps().stream()
+                            .anyMatch(step ->
+                                    step.service().isPresent()
+                                            || !InputRules.of(step.job()).keyed().isEmpty()) ->
+                    ClusterFeature.WORKFLOW_RUNS;
             case Command.PutSchedule _,
                     Command.SubmitJob _,
                     Command.SubmitWorkflow _,
@@ -172,8 +182,10 @@ public final class RequiredFeature {
 
     private static ClusterFeature ofJobs(Command command) {
         for (JobSpec job : CarriedJobs.of(command)) {
-            if (!job.programs().isEmpty()) { return ClusterFeature.ROLE_PROGRAMS; }
-if (!job.privateVariables().isEmpty()) {
+            if (!job.programs().isEmpty()) {
+                return ClusterFeature.ROLE_PROGRAMS;
+            }
+            if (!job.privateVariables().isEmpty()) {
                 return ClusterFeature.PRIVATE_VARIABLES;
             }
             if (InputRules.of(job).none() || job.results().usesNames()) {

@@ -55,6 +55,7 @@ public sealed interface Event
                 SecretEvent,
                 ResultChanged,
                 NamedResultChanged,
+                WorkflowEvent,
                 DecommissionEvent,
                 TopologyEvent,
                 PoolEvent,

@@ -49,7 +49,9 @@ public enum JobFeature {
     RESULT("result", field(job -> !job.results().name().isEmpty()), Capability.NAMED_RESULTS),
     NAMED_INPUTS(
             "inputs",
-            field(job -> !job.results().inputs().named().isEmpty()),
+            field(job ->
+                    !job.results().inputs().named().isEmpty()
+                            || !job.results().inputs().keyed().isEmpty()),
             Capability.NAMED_RESULTS),
     MAP("map", field(JobFeature::mapsInputs), Capability.MAP),
     LOST_AFTER(

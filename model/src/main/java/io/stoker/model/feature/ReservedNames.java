@@ -13,6 +13,7 @@ import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.workflow.Workflow;
+import io.stoker.model.workflow.WorkflowRun;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,8 @@ public final class ReservedNames {
                 Setter.STOKER,
                 ReplicaTemplate.SERVICE,
                 ReplicaTemplate.REVISION,
+                ReplicaTemplate.ROLLOUT,
+                WorkflowRun.LABEL,
                 ReplicaTemplate.READINESS,
                 ReplicaTemplate.DRAIN,
                 IssuerUser.UNCONFIRMED,

@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.array.ArrayImage;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.GpuTime;
@@ -101,7 +102,8 @@ public record JobImage(
                 || pausedUntil != 0
                 || !spec.dependencies().isNone()
                 || spec.results().inputs().awaited() != 0
-                || PodJob.waits(spec);
+                || PodJob.waits(spec)
+                || ReplicaTemplate.isRollout(spec);
     }
 
     /// {@return whether one of its own workers still holds a place}

@@ -131,6 +131,7 @@ public enum ClusterFeature {
     SETUP_KEYS(18, "jobs with setupKey"),
     SEALED_RESULTS(18),
     ROLE_PROGRAMS(18, "roles with their own programs"),
+    WORKFLOW_RUNS(18, "a workflow's services, schedule and named steps"),
     JOB_ACCOUNTS(18);
 
     private final int level;

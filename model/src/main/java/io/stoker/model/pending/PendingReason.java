@@ -73,7 +73,7 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "waits for %s, which can no longer happen; cancel it, or change its dependencies"
+            return "waits for %s, which did not happen; requeue that job, change the dependencies, or cancel this one"
                     .formatted(ReasonWords.shortened(rules));
         }
     }

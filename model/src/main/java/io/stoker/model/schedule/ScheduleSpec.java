@@ -2,18 +2,27 @@ package io.stoker.model.schedule;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.JobSpec;
+import io.stoker.model.workflow.Workflow;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/// A job that recurs.
+/// A job or workflow that recurs.
 ///
 /// @param name its key: one schedule has it
 /// @param cron when it is due
 /// @param overlap what happens when it is due while its last run has not ended
 /// @param paused whether due times pass without a run
 /// @param job what each run submits; it carries the label [#LABEL]
+/// @param workflow what each run submits instead; `job` is then its first job
 @RecordBuilder
 public record ScheduleSpec(
-        String name, CronRule cron, Overlap overlap, boolean paused, JobSpec job) {
+        String name,
+        CronRule cron,
+        Overlap overlap,
+        boolean paused,
+        JobSpec job,
+        Optional<Workflow> workflow) {
 
     /// The label with the schedule's name on each job that it made.
     public static final String LABEL = "schedule";
@@ -29,6 +38,18 @@ public record ScheduleSpec(
     /// @throws IllegalArgumentException that names the field, what was found and the way out
     public ScheduleSpec {
         JobSpec.requireText("schedule.name", name, 128);
+        workflow =
+                workflow.map(one ->
+                        one.withJobs(
+                                one.jobs().stream().map(step -> labelled(name, step)).toList()));
+        job = workflow.isPresent() ? workflow.get().jobs().getFirst() : labelled(name, job);
+    }
+
+    public ScheduleSpec(String name, CronRule cron, Overlap overlap, boolean paused, JobSpec job) {
+        this(name, cron, overlap, paused, job, Optional.empty());
+    }
+
+    private static JobSpec labelled(String name, JobSpec job) {
         if (job.externalId().isPresent()) {
             throw new IllegalArgumentException(
                     "task_id: expected none with schedule, found %s; it would name many jobs, leave it out"
@@ -41,7 +62,20 @@ public record ScheduleSpec(
         }
         var labels = new TreeMap<>(job.labels());
         labels.put(LABEL, name);
-        job = job.withLabels(labels);
+        return job.withLabels(labels);
+    }
+
+    /// {@return all that one run submits}
+    public List<JobSpec> jobs() {
+        return workflow.map(Workflow::jobs).orElse(List.of(job));
+    }
+
+    /// @param jobs in the order of [#jobs]
+    public ScheduleSpec withJobs(List<JobSpec> jobs) {
+        return ScheduleSpecBuilder.builder(this)
+                .job(jobs.getFirst())
+                .workflow(workflow.map(one -> one.withJobs(jobs)))
+                .build();
     }
 
     /// {@return the same schedule, paused or not}

@@ -73,6 +73,12 @@ public record Service(
         return ServiceBuilder.builder(this).scaledDownBy(by).build();
     }
 
+    /// {@return whether these bounds are above those to which an operator has scaled it down}
+    public boolean exceedsOperatorBounds(int min, int max) {
+        return !scaledDownBy.isEmpty()
+                && (min > spec.scaling().min() || max > spec.scaling().max());
+    }
+
     /// {@return the user who may change it, beside operators}
     public String owner() {
         return keptOwner.isEmpty() ? spec.template().job().user() : keptOwner;

@@ -3,9 +3,11 @@ package io.stoker.model.workflow;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.service.ServiceSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /// Jobs that are submitted together and wait for each other by name. All are accepted or none.
@@ -24,9 +26,16 @@ public record Workflow(String name, List<Step> steps) {
     ///
     /// @param job what is submitted; its name is one of its own in the workflow
     /// @param needs what it waits for in the workflow, beside what the job waits for elsewhere
-    public record Step(JobSpec job, List<Need> needs) {
+    /// @param service what the step rolls out instead of running `job`, which is then that of the
+    ///   replicas
+    public record Step(JobSpec job, List<Need> needs, Optional<ServiceSpec> service) {
         public Step {
             needs = List.copyOf(needs);
+            service = service.map(one -> one.withTemplate(one.template().withJob(job)));
+        }
+
+        public Step(JobSpec job, List<Need> needs) {
+            this(job, needs, Optional.empty());
         }
     }
 
@@ -87,5 +96,18 @@ public record Workflow(String name, List<Step> steps) {
             next += 1 + step.job().array().map(ArrayRules::count).orElse(0);
         }
         return numbers;
+    }
+
+    public List<JobSpec> jobs() {
+        return steps.stream().map(Step::job).toList();
+    }
+
+    /// @param jobs in the order of [#jobs]
+    public Workflow withJobs(List<JobSpec> jobs) {
+        var changed = new ArrayList<Step>();
+        for (Step step : steps) {
+            changed.add(new Step(jobs.get(changed.size()), step.needs(), step.service()));
+        }
+        return new Workflow(name, changed);
     }
 }

@@ -20,12 +20,15 @@ import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.command.UseCommand;
 import io.stoker.model.command.UserCommand;
+import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.service.Service;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.server.view.Views;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -54,8 +57,8 @@ final class CommandRules {
         }
         switch (command) {
             case Command.SubmitJob c -> submit(who, c.spec());
-            case Command.SubmitWorkflow c ->
-                    c.workflow().steps().forEach(step -> submit(who, step.job()));
+            case Command.SubmitWorkflow c -> submitAll(who, c);
+            case WorkflowCommand c -> workflow(who, c.runId());
             case Command.CancelJob c -> job(who, c.jobId());
             case Command.ForceCancelJob c -> job(who, c.jobId());
             case Command.HoldJob c -> job(who, c.jobId());
@@ -79,7 +82,7 @@ final class CommandRules {
             case Command.PutSchedule c -> {
                 schedule(who, c.schedule().name());
                 if (!onlyPauses(c.schedule())) {
-                    submit(who, c.schedule().job());
+                    submitAll(who, c);
                 }
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
@@ -196,6 +199,27 @@ final class CommandRules {
                     "user: %s cannot submit as another user, found %s; leave it out"
                             .formatted(name(who), spec.user()));
         }
+    }
+
+    private void submitAll(Identity who, Command command) {
+        List<JobSpec> jobs = CarriedJobs.of(command);
+        for (int place = 0; place < jobs.size(); place++) {
+            submit(who, jobs.get(place));
+            CarriedJobs.serviceAt(command, place).ifPresent(one -> service(who, one.name()));
+        }
+    }
+
+    /// A run is kept only while one of its jobs is.
+    private void workflow(Identity who, long id) {
+        views
+                .resource(WorkflowRun.KIND, id, WorkflowRun.class)
+                .orElseThrow(() ->
+                        new NotAllowedException(
+                                "workflow %s is not known here".formatted(WorkflowRun.text(id))))
+                .steps()
+                .stream()
+                .filter(step -> views.job(step.jobId()).isPresent())
+                .forEach(step -> job(who, step.jobId()));
     }
 
     private JobImage job(Identity who, long id) {

@@ -23,6 +23,7 @@ import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
 import io.stoker.model.event.UserEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.generator.GeneratorSpec;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.model.identity.Resource;
@@ -41,6 +42,7 @@ import io.stoker.model.result.JobResult;
 import io.stoker.model.result.NamedResult;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.service.Service;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.UserAccounts;
@@ -155,6 +157,7 @@ final class GuardedViews implements Views {
                     Event.UsageChanged _,
                     ResultChanged _,
                     NamedResultChanged _,
+                    WorkflowEvent _,
                     IssuerUserEvent _,
                     UserEvent _,
                     SecretEvent _ ->
@@ -294,7 +297,7 @@ final class GuardedViews implements Views {
         Collection<? extends Resource> known =
                 kind.equals(Subject.SCHEDULE) ? schedules() : all.resources(kind, type);
         return known.stream()
-                .filter(one -> one.subject().queue().map(caller.identity()::uses).orElse(true))
+                .filter(this::sees)
                 .map(one -> type.cast(one instanceof Service service ? shown(service) : one))
                 .toList();
     }
@@ -305,9 +308,19 @@ final class GuardedViews implements Views {
             // There are too many to list, and their routes check who may see one.
             return all.resource(kind, id, type);
         }
+        if (kind.equals(WorkflowRun.KIND)) {
+            return all.resource(kind, id, type).filter(this::sees);
+        }
         return resources(kind, type).stream()
                 .filter(one -> one.subject().id().equals(id.toString()))
                 .findAny();
+    }
+
+    private boolean sees(Resource resource) {
+        Identity who = caller.identity();
+        return resource instanceof WorkflowRun run
+                ? run.steps().stream().map(WorkflowRun.Step::queue).allMatch(who::uses)
+                : resource.subject().queue().map(who::uses).orElse(true);
     }
 
     private Service shown(Service service) {
@@ -321,7 +334,7 @@ final class GuardedViews implements Views {
             return all.schedules();
         }
         return all.schedules().stream()
-                .filter(one -> who.uses(one.spec().job().queue()))
+                .filter(one -> one.spec().jobs().stream().map(JobSpec::queue).allMatch(who::uses))
                 .map(this::shown)
                 .toList();
     }

@@ -147,19 +147,17 @@ record OperatorDecisions(Views views) {
 
     private void replicas(String name, int min, int max) {
         if (views.service(name).orElse(null) instanceof Service known
-                && !known.scaledDownBy().isEmpty()) {
+                && known.exceedsOperatorBounds(min, max)) {
             ScalingRules bounds = known.spec().scaling();
-            if (min > bounds.min() || max > bounds.max()) {
-                throw new NotAllowedException(
-                        "replicas: %s scaled service %s down to %d to %d, found %d to %d; only operators scale it up"
-                                .formatted(
-                                        known.scaledDownBy(),
-                                        name,
-                                        bounds.min(),
-                                        bounds.max(),
-                                        min,
-                                        max));
-            }
+            throw new NotAllowedException(
+                    "replicas: %s scaled service %s down to %d to %d, found %d to %d; only operators scale it up"
+                            .formatted(
+                                    known.scaledDownBy(),
+                                    name,
+                                    bounds.min(),
+                                    bounds.max(),
+                                    min,
+                                    max));
         }
     }
 

@@ -21,6 +21,7 @@ import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.event.UserEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.server.view.Views;
 
 /// Events without their [PrivateFields]. Each switch names every event, and has no default branch,
@@ -79,6 +80,7 @@ final class PrivateEvents {
                     Event.UsageChanged _,
                     ResultChanged _,
                     NamedResultChanged _,
+                    WorkflowEvent _,
                     IssuerUserEvent.IssuerUserLinked _,
                     IssuerUserEvent.IssuerUserUnlinked _,
                     UserEvent.UserGroupsChanged _,

@@ -59,7 +59,8 @@ final class PrivateFields {
         return spec.toBuilder()
                 .workload(
                         spec.workload() instanceof Workload.Builtin own ? hidden(own) : NO_COMMAND)
-                .programs(RolePrograms.blanked(spec, NO_COMMAND)).environment(Collections.emptySortedMap())
+                .programs(RolePrograms.blanked(spec, NO_COMMAND))
+                .environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
                 .setupKey(Optional.empty())
                 .build();
@@ -227,7 +228,15 @@ final class PrivateFields {
 
     static ScheduleSpec hidden(ScheduleSpec spec) {
         return new ScheduleSpec(
-                spec.name(), spec.cron(), spec.overlap(), spec.paused(), hidden(spec.job()));
+                spec.name(),
+                spec.cron(),
+                spec.overlap(),
+                spec.paused(),
+                hidden(spec.job()),
+                spec.workflow()
+                        .map(one ->
+                                one.withJobs(
+                                        one.jobs().stream().map(PrivateFields::hidden).toList())));
     }
 
     static Service hidden(Service service) {

@@ -10,6 +10,7 @@ import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.server.access.Identity;
 import io.stoker.server.view.Views;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -41,11 +42,18 @@ record Question(Action action, Kind kind, JobSpec job, int replicas, Optional<Jo
                     case ServiceCommand _ -> Kind.SERVICE;
                     default -> Kind.JOB;
                 };
-        int replicas =
-                command instanceof ServiceCommand.PutService c ? c.spec().scaling().max() : 0;
-        return CarriedJobs.of(command).stream()
-                .map(job -> new Question(action, kind, job, replicas, Optional.empty()))
-                .toList();
+        var questions = new ArrayList<Question>();
+        for (JobSpec job : CarriedJobs.of(command)) {
+            Optional<ServiceSpec> service = CarriedJobs.serviceAt(command, questions.size());
+            questions.add(
+                    new Question(
+                            action,
+                            service.isPresent() ? Kind.SERVICE : kind,
+                            job,
+                            service.map(one -> one.scaling().max()).orElse(0),
+                            Optional.empty()));
+        }
+        return questions;
     }
 
     /// {@return those of a command that cannot take a changed job}

@@ -42,7 +42,7 @@ final class Unneeded {
                 job.spec().task().ifPresent(task -> read.add(task.arrayId()));
             }
         }
-        views.schedules().forEach(one -> addUsed(one.spec().job(), read));
+        views.schedules().forEach(one -> one.spec().jobs().forEach(job -> addUsed(job, read)));
         // A task that is an input lies in the folder of its array.
         for (long id : List.copyOf(read)) {
             views.job(id)

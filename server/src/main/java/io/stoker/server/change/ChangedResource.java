@@ -15,6 +15,7 @@ import io.stoker.model.command.RightSizeCommand;
 import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.command.UserCommand;
+import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.cost.RateImage;
 import io.stoker.model.event.AccessEvent;
 import io.stoker.model.event.Event;
@@ -25,6 +26,7 @@ import io.stoker.model.pool.Pool;
 import io.stoker.model.power.PowerBudget;
 import io.stoker.model.result.NamedResult;
 import io.stoker.model.service.Service;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.server.port.ResourceLocks;
 import io.stoker.server.view.Views;
 import java.util.Optional;
@@ -66,6 +68,7 @@ public final class ChangedResource {
                             NamedResultCommand.DeleteResult _ ->
                             Subject.of(
                                     NamedResult.KIND, ((NamedResultCommand) command).name().id());
+                    case WorkflowCommand c -> Subject.of(WorkflowRun.KIND, c.runId());
                     case SecretCommand.PutSecret c -> c.secret().subject();
                     case SecretCommand.DeleteSecret c ->
                             Subject.of(UserSecret.KIND, UserSecret.id(c.owner(), c.name()));

@@ -4,6 +4,7 @@ import io.stoker.control.account.Booking;
 import io.stoker.control.account.MeasuredBooking;
 import io.stoker.control.decide.UseDecisions;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Ledger;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.StateImage;
@@ -191,7 +192,7 @@ public final class History implements AutoCloseable {
             List<String> queues,
             Map<Integer, List<WorkerTotal>> totals) {
         long now = Math.max(clock.getAsLong(), state.lastAt());
-        List<Booking> running = state.openBookings(now);
+        List<Booking> running = Ledger.openBookings(state, now);
         Prices prices = state.prices();
         var measured = new ArrayList<MeasuredBooking>();
         for (var node : state.nodes()) {

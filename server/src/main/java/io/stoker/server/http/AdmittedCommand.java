@@ -60,7 +60,7 @@ public final class AdmittedCommand {
 
     private final Controller controller;
     private final LongFunction<Command> commandAt;
-    private final boolean service;
+    private final Command submitted;
     private final boolean schedule;
     private final boolean sbatch;
     private final PrivateVariables earlier;
@@ -81,7 +81,7 @@ public final class AdmittedCommand {
         this.controller = controller;
         this.commandAt = commandAt;
         Command command = commandAt.apply(controller.now());
-        this.service = command instanceof ServiceCommand;
+        this.submitted = command;
         this.schedule = command instanceof Command.PutSchedule;
         this.sbatch = sbatch;
         this.earlier =
@@ -265,7 +265,7 @@ public final class AdmittedCommand {
             }
         }
         JobSpec allowed =
-                service
+                CarriedJobs.serviceAt(submitted, jobs.size()).isPresent()
                         ? ReservedNames.ofTemplate(job, warnings::add)
                         : ReservedNames.ofJob(job, warnings::add);
         warnings.addAll(JobFeature.malformed(allowed));

@@ -9,7 +9,6 @@ import io.stoker.model.pool.Pool;
 import io.stoker.model.pool.PoolSpec;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.setting.SettingRow;
-import io.stoker.model.workflow.Workflow;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
@@ -136,10 +135,11 @@ public final class Bodies {
     }
 
     /// {@return the workflow that the body describes}
-    public static Workflow workflow(Tree body, Request request, long now, Views views) {
+    public static WorkflowFile.Accepted workflow(
+            Tree body, Request request, long now, Views views) {
         WorkflowFile.Result result = WorkflowFile.parse(body, defaults(request, now, views));
         return switch (result) {
-            case WorkflowFile.Accepted accepted -> accepted.workflow();
+            case WorkflowFile.Accepted accepted -> accepted;
             case WorkflowFile.Refused refused ->
                     throw new ProblemException(Problem.ofFields(refused.problems()));
         };

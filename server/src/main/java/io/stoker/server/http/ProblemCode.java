@@ -182,6 +182,7 @@ public enum ProblemCode {
             "The resource has changed since it was read",
             "Read it again, and send its new `resourceVersion` in `If-Match`."),
     UPDATE_REFUSED(409, "The change is not possible", "Nothing was changed."),
+    UNKNOWN_WORKFLOW(404, "No such workflow", "`stoker workflows` lists the runs."),
     UNKNOWN_RESULT(404, "No such result", "`stoker results` lists the results that you may read."),
     UNKNOWN_SECRET(404, "No such secret", "`stoker secret list` lists your secrets."),
     NO_ENCRYPTION_KEY(409, "Secrets cannot be encrypted", "Ask an administrator."),

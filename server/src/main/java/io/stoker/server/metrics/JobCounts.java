@@ -2,6 +2,7 @@ package io.stoker.server.metrics;
 
 import io.stoker.model.InputRules;
 import io.stoker.model.JobState;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
@@ -148,6 +149,7 @@ final class JobCounts {
         boolean waits =
                 job.pausedUntil() != 0
                         || PodJob.waits(job.spec())
+                        || ReplicaTemplate.isRollout(job.spec())
                         || InputRules.of(job.spec()).awaited() != 0;
         sums.ready += isHeld || waits ? 0 : jobs;
     }

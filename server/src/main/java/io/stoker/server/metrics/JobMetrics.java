@@ -216,13 +216,16 @@ final class JobMetrics implements Views.EventListener {
     }
 
     private void reopened(long at, JobImage job) {
-        jobs.put(job.id(), new JobTrack(job.spec(), at));
+        JobTrack track = new JobTrack(job.spec(), at);
+        track.waitingTasks = job.waitingCount();
+        jobs.put(job.id(), track);
     }
 
     private void diverged(Event.TaskDiverged e) {
         JobTrack array = jobs.get(e.arrayId());
         if (array != null) {
-            array.waitingTasks--;
+            // The count of a reopened array is that of the views, which may be ahead.
+            array.waitingTasks = Math.max(0, array.waitingTasks - 1);
             jobs.put(e.jobId(), array.ofTask());
         }
     }

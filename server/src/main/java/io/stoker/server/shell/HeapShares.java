@@ -44,6 +44,21 @@ final class HeapShares {
                     Collections.nCopies(
                             moreReplicas(state, c.name(), c.max()),
                             service.spec().template().job());
+            case Command.SubmitWorkflow c ->
+                    c.workflow().steps().stream()
+                            .flatMap(step ->
+                                    Collections.nCopies(
+                                            1
+                                                    + step.service()
+                                                            .map(one ->
+                                                                    moreReplicas(
+                                                                            state,
+                                                                            one.name(),
+                                                                            one.scaling().max()))
+                                                            .orElse(0),
+                                            step.job())
+                                            .stream())
+                            .toList();
             default -> CarriedJobs.of(command);
         };
     }
@@ -72,7 +87,8 @@ final class HeapShares {
                     }
                 });
         Stream.concat(
-                        state.schedules().values().stream().map(one -> one.spec().job()),
+                        state.schedules().values().stream()
+                                .flatMap(one -> one.spec().jobs().stream()),
                         state.services().values().stream()
                                 .flatMap(one -> one.revisions().stream())
                                 .map(one -> one.template().job()))

@@ -40,7 +40,7 @@ public final class NeededUploads {
             List<Service> services) {
         return Stream.of(
                         jobs.stream().filter(job -> !job.state().terminal()).map(JobImage::spec),
-                        schedules.stream().map(one -> one.spec().job()),
+                        schedules.stream().flatMap(one -> one.spec().jobs().stream()),
                         services.stream()
                                 .flatMap(one -> one.revisions().stream())
                                 .map(one -> one.template().job()))

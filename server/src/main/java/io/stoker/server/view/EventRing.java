@@ -80,7 +80,8 @@ final class EventRing {
             JobSpec brief =
                     e.spec().toBuilder()
                             .workload(e.spec().workload().blankedAs(BLANK.workload()))
-                            .programs(RolePrograms.blanked(e.spec(), BLANK.workload())).environment(BLANK.environment())
+                            .programs(RolePrograms.blanked(e.spec(), BLANK.workload()))
+                            .environment(BLANK.environment())
                             .privateVariables(BLANK.privateVariables())
                             .setupKey(BLANK.setupKey())
                             .build();
@@ -94,7 +95,8 @@ final class EventRing {
         return switch (event) {
             case Event.JobSubmitted e -> JobBytes.of(e.spec());
             case PodEvent.JobReshaped e -> JobBytes.of(e.spec());
-            case Event.ScheduleChanged e -> JobBytes.of(e.schedule().job());
+            case Event.ScheduleChanged e ->
+                    e.schedule().jobs().stream().mapToLong(JobBytes::of).sum();
             case ServiceEvent.ServiceChanged e when !e.by().isEmpty() ->
                     JobBytes.of(e.service().spec().template().job());
             case Event.GangPlaced e -> (long) ENTRY_BYTES * e.workers().size();

@@ -17,6 +17,7 @@ import io.stoker.model.event.PriceEvent;
 import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.UseEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.generator.GeneratorSpec;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.identity.Resource;
@@ -134,6 +135,7 @@ final class StateImages {
         return !(event instanceof Event.UsageChanged
                 || event instanceof ResultChanged
                 || event instanceof NamedResultChanged
+                || event instanceof WorkflowEvent
                 || event instanceof UseEvent.UseRecorded);
     }
 

@@ -13,6 +13,7 @@ import io.stoker.model.pool.Pool;
 import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.result.InputWaits;
+import io.stoker.model.workflow.RollingOut;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.Map;
@@ -52,7 +53,7 @@ public record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec>
                     ? new PendingReason.DependencyNeverSatisfied(dependencies)
                     : new PendingReason.Dependency(dependencies);
         }
-        return reasonOfEligible(job);
+        return RollingOut.of(job.spec()).orElseGet(() -> reasonOfEligible(job));
     }
 
     /// {@return why a job waits that nothing of its own holds back}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Ledger;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.capacity.GpuTime;
@@ -153,7 +154,7 @@ abstract class HistoryContract {
         try (Replica replica = new Replica(config("a")).apply(JOURNAL, END / 2).written()) {
             long now = replica.state.lastAt();
             long open =
-                    replica.state.openBookings(now).stream()
+                    Ledger.openBookings(replica.state, now).stream()
                             .mapToLong(one ->
                                     one.holding().gpuMilli() * (now - one.holding().fromAt()))
                             .sum();

@@ -58,6 +58,7 @@ final class ApiTour {
             new ReplacementTour(cluster).run();
             new NodeTestTour(cluster).run();
             new ResultTour(cluster).run();
+            new WorkflowTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }

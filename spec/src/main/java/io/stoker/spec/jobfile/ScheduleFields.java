@@ -4,12 +4,14 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.schedule.CronRule;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.schedule.ScheduleSpec.Overlap;
+import io.stoker.model.workflow.Workflow;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.SubmitterClock;
 import io.stoker.spec.document.Tree;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,20 +33,46 @@ final class ScheduleFields {
 
     /// {@return the schedule of this job, empty for a job that runs once}
     static Optional<ScheduleSpec> read(Fields fields, JobSpec job, SubmitterClock clock) {
+        return read(
+                fields,
+                clock,
+                (cron, overlap, paused) ->
+                        new ScheduleSpec(job.name(), cron, overlap, paused, job));
+    }
+
+    static Optional<ScheduleSpec> read(Fields fields, Workflow workflow, SubmitterClock clock) {
+        return read(
+                fields,
+                clock,
+                (cron, overlap, paused) ->
+                        new ScheduleSpec(
+                                workflow.name(),
+                                cron,
+                                overlap,
+                                paused,
+                                workflow.jobs().getFirst(),
+                                Optional.of(workflow)));
+    }
+
+    private interface Maker {
+        ScheduleSpec make(CronRule cron, Overlap overlap, boolean paused);
+    }
+
+    private static Optional<ScheduleSpec> read(Fields fields, SubmitterClock clock, Maker maker) {
         Optional<Tree> tree = fields.tree("schedule");
         if (tree.isEmpty()) {
             return Optional.empty();
         }
         if (tree.get() instanceof Tree.Scalar scalar) {
             CronRule cron = fields.made("schedule", ANY, () -> rule(scalar.text(), clock));
-            return spec(fields, "schedule", cron, Overlap.SKIP, false, job);
+            return spec(fields, () -> maker.make(cron, Overlap.SKIP, false));
         }
         Optional<Fields> inner = fields.map("schedule");
-        return inner.flatMap(more -> read(fields, more, job, clock));
+        return inner.flatMap(more -> read(fields, more, clock, maker));
     }
 
     private static Optional<ScheduleSpec> read(
-            Fields fields, Fields inner, JobSpec job, SubmitterClock clock) {
+            Fields fields, Fields inner, SubmitterClock clock, Maker maker) {
         Optional<String> expression = inner.text("cron");
         if (expression.isEmpty()) {
             inner.missing("cron", "expected a rule such as \"0 6 * * 1-5\"");
@@ -63,20 +91,12 @@ final class ScheduleFields {
         } catch (IllegalArgumentException saidAboveAlready) {
             return Optional.empty();
         }
-        return spec(fields, "schedule", cron, overlap, paused, job);
+        CronRule zoned = cron;
+        return spec(fields, () -> maker.make(zoned, overlap, paused));
     }
 
-    private static Optional<ScheduleSpec> spec(
-            Fields fields,
-            String name,
-            CronRule cron,
-            Overlap overlap,
-            boolean paused,
-            JobSpec job) {
-        return fields.made(
-                name,
-                Optional.empty(),
-                () -> Optional.of(new ScheduleSpec(job.name(), cron, overlap, paused, job)));
+    private static Optional<ScheduleSpec> spec(Fields fields, Supplier<ScheduleSpec> maker) {
+        return fields.made("schedule", Optional.empty(), () -> Optional.of(maker.get()));
     }
 
     private static Map<String, Overlap> overlaps() {

@@ -35,7 +35,7 @@ public final class ServiceFile {
     private static final int MAX_BODY_MIB = 256;
     private static final Pattern RATE =
             Pattern.compile("(.+?)\\s*(?:/\\s*(s|sec|second|m|min|minute|h|hour))?");
-    private static final List<String> JOBS_ONLY =
+    static final List<String> JOBS_ONLY =
             List.of(
                     "array",
                     "map",

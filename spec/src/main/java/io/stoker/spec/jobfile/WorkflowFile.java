@@ -3,6 +3,8 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.JobSpec;
+import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.workflow.Workflow;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,7 +31,8 @@ import java.util.TreeMap;
 /// ```
 ///
 /// `jobs` may also be a list of jobs with a `name` each. Everything else in a job is as in a file
-/// of its own; `dependencies` are jobs outside the workflow.
+/// of its own, also `kind: Service`; `dependencies` are jobs outside the workflow. For other keys
+/// at the top, see [SharedKeys].
 public final class WorkflowFile {
 
     private static final Map<String, Kind> KINDS = kinds();
@@ -39,7 +43,9 @@ public final class WorkflowFile {
     public sealed interface Result {}
 
     /// A workflow that may be submitted.
-    public record Accepted(Workflow workflow) implements Result {}
+    ///
+    /// @param schedule when it recurs; empty if it runs once
+    public record Accepted(Workflow workflow, Optional<ScheduleSpec> schedule) implements Result {}
 
     /// Everything that is wrong; never empty.
     public record Refused(List<FileProblem> problems) implements Result {
@@ -57,15 +63,38 @@ public final class WorkflowFile {
     /// {@return the workflow, or what is wrong with the file}
     public static Result parse(Tree tree, JobFile.Defaults defaults) {
         List<FileProblem> problems = new ArrayList<>();
-        Optional<Workflow> workflow =
-                new Reader(Fields.ofFile(tree, problems), defaults).read(problems);
-        return problems.isEmpty() && workflow.isPresent()
-                ? new Accepted(workflow.get())
-                : new Refused(problems);
+        if (!(tree instanceof Tree.Entries file)) {
+            Fields.ofFile(tree, problems);
+            return new Refused(problems);
+        }
+        Fields top = Fields.ofFile(SharedKeys.withServiceNames(SharedKeys.inSteps(file)), problems);
+        SharedKeys.OF_ONE_STEP.stream()
+                .filter(key -> file.get(key).isPresent())
+                .filter(top::has)
+                .forEach(key ->
+                        top.wrong(
+                                key,
+                                "expected in one step, found for the whole workflow; move it to that step"));
+        top.has("schedule");
+        Optional<Accepted> accepted =
+                new Reader(top, defaults)
+                        .read(problems)
+                        .map(workflow ->
+                                new Accepted(
+                                        workflow,
+                                        ScheduleFields.read(top, workflow, defaults.clock())));
+        return problems.isEmpty() && accepted.isPresent()
+                ? accepted.get()
+                : new Refused(SharedKeys.atTop(file, problems));
     }
 
     /// One job as it stands in the file.
-    private record Named(String name, Fields fields, JobSpec job, Map<String, Kind> needs) {}
+    private record Named(
+            String name,
+            Fields fields,
+            JobSpec job,
+            Map<String, Kind> needs,
+            Optional<ServiceSpec> service) {}
 
     private record Reader(Fields top, JobFile.Defaults defaults) {
 
@@ -89,6 +118,7 @@ public final class WorkflowFile {
             if (!problems.isEmpty()) {
                 return Optional.empty();
             }
+            jobs.values().forEach(job -> needInputs(job, jobs));
             List<Named> ordered = ordered(jobs);
             if (!problems.isEmpty()) {
                 return Optional.empty();
@@ -100,8 +130,39 @@ public final class WorkflowFile {
                     () -> Optional.of(workflow(name.orElse("workflow"), ordered, places)));
         }
 
+        /// A step needs the steps that its `inputs` name.
+        private static void needInputs(Named job, Map<String, Named> jobs) {
+            StepInputs.of(job.name(), job.job(), jobs.keySet())
+                    .forEach((key, name) -> {
+                        Named source = Objects.requireNonNull(jobs.get(name));
+                        Kind kind = job.needs().computeIfAbsent(name, _ -> Kind.AFTEROK);
+                        if (kind == Kind.AFTER || source.service().isPresent()) {
+                            job.fields()
+                                    .wrong(
+                                            "inputs",
+                                            "%s: expected a job whose end it waits for, found %s"
+                                                    .formatted(key, name));
+                        } else if (job.service().isPresent()
+                                && source.job().array().isPresent()
+                                && !kind.name().equals("BEST")) {
+                            job.fields()
+                                    .wrong(
+                                            "inputs",
+                                            "%s: a service takes one task's result, found the array %s; give it `search`, and write `needs: {%2$s: best}`"
+                                                    .formatted(key, name));
+                        } else if (job.job().dependencies().any()) {
+                            job.fields()
+                                    .wrong(
+                                            "inputs",
+                                            "%s: a step cannot be combined with ? in dependencies"
+                                                    .formatted(key));
+                        }
+                    });
+        }
+
         private static Workflow workflow(String name, List<Named> ordered, List<String> places) {
             List<Workflow.Step> steps = new ArrayList<>();
+            Set<String> all = Set.copyOf(places);
             for (Named one : ordered) {
                 List<Workflow.Need> needs = new ArrayList<>();
                 one.needs()
@@ -112,7 +173,15 @@ public final class WorkflowFile {
                                                 places.indexOf(other),
                                                 0,
                                                 kind != Kind.AFTER)));
-                steps.add(new Workflow.Step(one.job(), needs));
+                List<String> passing =
+                        needs.stream()
+                                .filter(Workflow.Need::passes)
+                                .map(need -> places.get(need.step()))
+                                .toList();
+                JobSpec job =
+                        StepInputs.bound(
+                                one.job(), StepInputs.of(one.name(), one.job(), all), passing);
+                steps.add(new Workflow.Step(job, needs, one.service()));
             }
             return new Workflow(name, steps);
         }
@@ -161,11 +230,18 @@ public final class WorkflowFile {
 
         private void add(Map<String, Named> jobs, String name, Fields fields, String workflow) {
             Map<String, Kind> needs = needs(fields);
-            JobFile.Accepted file = JobDecoder.decode(fields, defaults);
+            Optional<ServiceSpec> service =
+                    fields.text("kind")
+                            .filter(ServiceFile.KIND::equals)
+                            .map(_ -> ServiceFile.read(fields, defaults));
+            JobFile.Accepted file =
+                    service.map(one -> new JobFile.Accepted(one.template().job(), Optional.empty()))
+                            .orElseGet(() -> JobDecoder.decode(fields, defaults));
             if (file.schedule().isPresent()) {
-                fields.wrong("schedule", "expected none in a workflow; leave it out");
+                fields.wrong("schedule", "expected at the top of the file, found in a step");
             }
-            if (fields.has("name") && !file.spec().name().equals(name)) {
+            // A service's name is part of URLs, so it may differ from its step's.
+            if (service.isEmpty() && fields.has("name") && !file.spec().name().equals(name)) {
                 fields.wrong(
                         "name",
                         "expected %s as its key, found %s".formatted(name, file.spec().name()));
@@ -187,7 +263,7 @@ public final class WorkflowFile {
                                 return file.spec().withLabels(labels);
                             });
             job = fields.made("name", job, named(job, name));
-            if (jobs.put(name, new Named(name, fields, job, needs)) != null) {
+            if (jobs.put(name, new Named(name, fields, job, needs, service)) != null) {
                 fields.wrong("name", "expected a unique name, found %s again".formatted(name));
             }
         }

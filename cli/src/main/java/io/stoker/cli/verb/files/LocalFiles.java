@@ -10,7 +10,9 @@ import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.FolderUpload;
 import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
+import io.stoker.spec.jobfile.SharedKeys;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
@@ -70,7 +72,11 @@ public final class LocalFiles {
             return file;
         }
         try {
-            Json written = Trees.yaml("job", file).map(TreeJson::of).orElse(Json.NULL);
+            Json written =
+                    Trees.yaml("job", file)
+                            .map(LocalFiles::withSharedKeys)
+                            .map(TreeJson::of)
+                            .orElse(Json.NULL);
             Json resolved = document(written);
             return resolved.equals(written) ? file : JsonWriter.line(resolved);
         } catch (MalformedException malformed) {
@@ -88,6 +94,12 @@ public final class LocalFiles {
         } catch (InvalidPathException noPath) {
             return word;
         }
+    }
+
+    private static Tree withSharedKeys(Tree file) {
+        return file instanceof Tree.Entries keys && keys.get("jobs").isPresent()
+                ? SharedKeys.inSteps(keys)
+                : file;
     }
 
     private Json document(Json file) {

@@ -1,6 +1,9 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.CancelRequest;
+import io.stoker.api.RequeueRequest;
 import io.stoker.api.job.Job;
+import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -8,9 +11,11 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.requeue.RequeueOptions;
+import io.stoker.cli.verb.workflow.WorkflowVerb;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
@@ -20,6 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -88,7 +94,12 @@ public record JobAction(Kind kind) implements Verb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + "; job/12 is read as 12.");
+        Options.words(
+                spec,
+                "JOB...",
+                JobNames.UNIQUE_HELP
+                        + "; job/12 is read as 12"
+                        + (kind.hasReason ? JobNames.RUN_HELP : "."));
         if (kind.hasReason) {
             Options.text(spec, "TEXT", "Reason, recorded in the job's history.", "--reason");
         }
@@ -119,48 +130,87 @@ public record JobAction(Kind kind) implements Verb {
                                 "job",
                                 "expected the id of a job, such as `stoker " + name() + " 12`");
         StokerClient client = Servers.client(arguments, session);
-        Jobs jobs = client.jobs();
-        return new JobNames(client, session)
-                .each(
+        var names = new JobNames(client, session);
+        var jobWords = new ArrayList<String>();
+        int ofRuns =
+                EachName.run(
+                        "job",
                         ids,
-                        kind == Kind.REQUEUE ? JobNames.Match.ONLY : JobNames.Match.UNFINISHED,
-                        (id, inRange) -> {
-                            boolean listed = ofUser || inRange && kind == Kind.CANCEL;
-                            Reply<Job> job =
-                                    switch (kind) {
-                                        case CANCEL -> cancel(jobs, id, arguments, listed);
-                                        case REQUEUE ->
-                                                jobs.requeueWith(
-                                                        id,
-                                                        RequeueOptions.read(
-                                                                arguments, session, jobs, id));
-                                        case HOLD -> jobs.hold(id);
-                                        case RELEASE -> jobs.release(id);
-                                    };
-                            if (kind == Kind.REQUEUE) {
-                                warn(job.value(), arguments, session);
-                            }
-                            JobColumns.print(
-                                    arguments,
-                                    session,
-                                    job,
-                                    () ->
-                                            session.out()
-                                                    .printf(
-                                                            "job %s (%s) %s%n",
-                                                            id,
-                                                            job.value().metadata().name(),
-                                                            listed
-                                                                            || leftAlone(
-                                                                                    job.value(),
-                                                                                    arguments)
-                                                                    ? job.value()
-                                                                            .status()
-                                                                            .state()
-                                                                            .toLowerCase(
-                                                                                    Locale.ROOT)
-                                                                    : kind.done));
-                        });
+                        session,
+                        word ->
+                                Optional.of(word)
+                                        .filter(_ -> kind.hasReason)
+                                        .flatMap(names::run)
+                                        .ifPresentOrElse(
+                                                id -> changeRun(client, id, arguments, session),
+                                                () -> jobWords.add(word)));
+        int ofJobs = changeJobs(names, jobWords, ofUser, arguments, session);
+        return ofJobs == ExitCode.OK ? ofRuns : ofJobs;
+    }
+
+    private void changeRun(StokerClient client, String id, Arguments arguments, Session session) {
+        String reason = arguments.textOrNull("--reason");
+        Reply<SubmittedWorkflow> run =
+                kind == Kind.CANCEL
+                        ? client.workflows()
+                                .cancel(id, new CancelRequest(reason, arguments.has("--force")))
+                        : client.workflows()
+                                .requeue(
+                                        id,
+                                        new RequeueRequest(
+                                                reason,
+                                                arguments.has("--resume"),
+                                                arguments.has("--restart"),
+                                                arguments.has("--if-running")));
+        WorkflowVerb.print(
+                arguments,
+                session,
+                run,
+                "workflow %s (%s) %s".formatted(id, run.value().metadata().name(), kind.done));
+    }
+
+    private int changeJobs(
+            JobNames names,
+            List<String> ids,
+            boolean ofUser,
+            Arguments arguments,
+            Session session) {
+        Jobs jobs = names.client().jobs();
+        return names.each(
+                ids,
+                kind == Kind.REQUEUE ? JobNames.Match.ONLY : JobNames.Match.UNFINISHED,
+                (id, inRange) -> {
+                    boolean listed = ofUser || inRange && kind == Kind.CANCEL;
+                    Reply<Job> job =
+                            switch (kind) {
+                                case CANCEL -> cancel(jobs, id, arguments, listed);
+                                case REQUEUE ->
+                                        jobs.requeueWith(
+                                                id,
+                                                RequeueOptions.read(arguments, session, jobs, id));
+                                case HOLD -> jobs.hold(id);
+                                case RELEASE -> jobs.release(id);
+                            };
+                    if (kind == Kind.REQUEUE) {
+                        warn(job.value(), arguments, session);
+                    }
+                    JobColumns.print(
+                            arguments,
+                            session,
+                            job,
+                            () ->
+                                    session.out()
+                                            .printf(
+                                                    "job %s (%s) %s%n",
+                                                    id,
+                                                    job.value().metadata().name(),
+                                                    listed || leftAlone(job.value(), arguments)
+                                                            ? job.value()
+                                                                    .status()
+                                                                    .state()
+                                                                    .toLowerCase(Locale.ROOT)
+                                                            : kind.done));
+                });
     }
 
     /// @param listed whether it comes from a list, so that it may have ended since

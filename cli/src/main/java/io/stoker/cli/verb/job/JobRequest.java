@@ -10,6 +10,7 @@ import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.JobVariables;
 import io.stoker.cli.verb.files.LocalFiles;
+import io.stoker.cli.verb.workflow.StepOptions;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.Submission;
@@ -17,6 +18,8 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.edge.NodePaths;
 import io.stoker.spec.document.BeginTimes;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.JsonWriter;
@@ -159,13 +162,18 @@ public record JobRequest(
         if (flags.isEmpty() && !arguments.has("--secret")) {
             return new JobRequest(file.text(), file.name(), Optional.empty(), true);
         }
-        Json content = file.json();
-        if (!(content instanceof Json.Obj(var members))) {
+        if (!(file.tree().orElse(null) instanceof Tree.Entries content)) {
             throw CliFailure.usage(
                     file.name() + ":1:1: expected a job file, `key: value` on each line");
         }
         return new JobRequest(
-                JsonWriter.line(merged(members, flags, variables)),
+                JsonWriter.line(
+                        WorkflowFile.isWorkflow(content)
+                                ? StepOptions.applied(
+                                        content,
+                                        flags,
+                                        (step, own) -> merged(step, own, variables).fields())
+                                : merged(TreeJson.of(content).fields(), flags, variables)),
                 file.name(),
                 Optional.empty(),
                 false,

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.JobStatus;
+import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -113,6 +115,10 @@ public final class LogsVerb extends NamedVerb {
                         choice);
             }
         }
+        if (names.run(word).orElse(null) instanceof String run) {
+            return printRun(
+                    client, arguments, session, client.workflows().get(run).value(), choice);
+        }
         Optional<String> id = names.find(word, JobNames.Match.NEWEST);
         if (id.isPresent()) {
             return printJob(client, arguments, session, id.get(), choice);
@@ -125,6 +131,35 @@ public final class LogsVerb extends NamedVerb {
                             .formatted(word));
         }
         return printService(client, arguments, session, service, choice);
+    }
+
+    private static int printRun(
+            StokerClient client,
+            Arguments arguments,
+            Session session,
+            SubmittedWorkflow run,
+            LineChoice choice)
+            throws IOException {
+        if (arguments.has("-f")) {
+            new WorkflowWait(client, session, Optional.of(choice)).await(run);
+            return ExitCode.OK;
+        }
+        for (SubmittedWorkflow.Step step : run.jobs()) {
+            session.out().flush();
+            session.say(
+                    "-- job %s (%s) %s --"
+                            .formatted(
+                                    step.id(),
+                                    step.name(),
+                                    Cells.text(step.state()).toLowerCase(Locale.ROOT)));
+            printAll(
+                    client,
+                    session,
+                    LogSource.of(client, Cells.text(step.id())),
+                    attempt(arguments),
+                    choice);
+        }
+        return ExitCode.OK;
     }
 
     private static int printService(

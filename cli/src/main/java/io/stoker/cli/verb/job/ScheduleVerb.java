@@ -102,8 +102,12 @@ public final class ScheduleVerb {
         for (Schedule.Run run : one.status().runs()) {
             session.out()
                     .printf(
-                            "due %s  job %s  %s%n",
-                            run.dueAt(), run.jobId(), Objects.toString(run.state(), "forgotten"));
+                            "due %s  %s  %s%n",
+                            run.dueAt(),
+                            run.workflow() == null
+                                    ? "job " + run.jobId()
+                                    : "workflow " + run.workflow(),
+                            Objects.toString(run.state(), "forgotten"));
         }
         return ExitCode.OK;
     }

@@ -1,8 +1,5 @@
 package io.stoker.cli.verb.job;
 
-import static io.stoker.cli.output.Listing.Column.left;
-import static io.stoker.cli.output.Listing.Column.right;
-
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobDryRun;
 import io.stoker.api.job.Schedule;
@@ -23,6 +20,7 @@ import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.service.ServiceVerb;
+import io.stoker.cli.verb.workflow.WorkflowVerb;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.clusters.Choice;
@@ -141,7 +139,11 @@ public final class SubmitVerb extends NamedVerb {
             print(arguments, session, workflow, reply);
             session.out().flush();
             return waits && !dry
-                    ? new WorkflowWait(client, session, arguments.has("-f")).await(workflow)
+                    ? new WorkflowWait(
+                                    client,
+                                    session,
+                                    Optional.of(LineChoice.ALL).filter(_ -> arguments.has("-f")))
+                            .await(workflow)
                     : ExitCode.OK;
         }
         Optional<String> chosen = target.choice().flatMap(Choice::cluster);
@@ -195,13 +197,7 @@ public final class SubmitVerb extends NamedVerb {
         List<SubmittedWorkflow.Step> jobs = workflow.jobs();
 
         if (!format.forPeople()) {
-            new Listing<SubmittedWorkflow>(
-                            "workflow",
-                            one -> one.metadata().name(),
-                            List.of(
-                                    left("WORKFLOW", one -> one.metadata().name()),
-                                    right("JOBS", one -> one.jobs().size())))
-                    .printOne(session, format, reply.json(), workflow);
+            WorkflowVerb.listing().printOne(session, format, reply.json(), workflow);
         } else if (arguments.has("--parsable")) {
             jobs.forEach(job -> session.out().println(Cells.text(job.id())));
         } else if (arguments.has("--dry-run")) {
@@ -219,6 +215,10 @@ public final class SubmitVerb extends NamedVerb {
                         .printf(
                                 "  job %s  %s%s%n",
                                 job.id(), job.name(), needs.isEmpty() ? "" : "  needs " + needs);
+            }
+            if (workflow.metadata().id() instanceof String id) {
+                session.out()
+                        .println("Its run is %1$s. Show it: stoker workflow %1$s".formatted(id));
             }
         }
     }

@@ -7,6 +7,7 @@ import io.stoker.model.edge.NodePaths;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.TreeJson;
@@ -19,6 +20,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// A file that a user hands in: a job file, or a script.
 ///
@@ -34,8 +36,12 @@ public record SubmittedFile(String name, String text) {
 
     /// {@return its YAML or JSON document; `null` for an empty file}
     Json json() {
+        return tree().map(TreeJson::of).orElse(Json.NULL);
+    }
+
+    Optional<Tree> tree() {
         try {
-            return Trees.yaml(name, text).map(TreeJson::of).orElse(Json.NULL);
+            return Trees.yaml(name, text);
         } catch (MalformedException malformed) {
             throw CliFailure.usage(malformed.problem().located());
         }

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
+import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -17,6 +18,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +35,7 @@ public final class WaitVerb extends NamedVerb {
         super(
                 "wait",
                 Group.JOBS,
-                "Wait for jobs; exit with the code of the first that did not complete.",
+                "Wait for jobs or workflows; exit with the code of the first that did not complete.",
                 List.of(
                         "stoker wait 12 13 && stoker cp 12: results",
                         "stoker wait 14_7 --timeout 2h"));
@@ -40,7 +43,7 @@ public final class WaitVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + ".");
+        Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + JobNames.RUN_HELP);
         Options.text(
                 spec, "TIME", "Exit with 124 after this time; the jobs continue.", "--timeout");
         Options.server(spec);
@@ -56,40 +59,67 @@ public final class WaitVerb extends NamedVerb {
         StokerClient client = Servers.client(arguments, session);
         var reconnect = new Reconnect(client, session);
         // A mistyped id fails now, and not after the jobs before it have ended.
-        Map<String, Job> jobs = new LinkedHashMap<>();
+        Map<String, Awaited> all = new LinkedHashMap<>();
         var names = new JobNames(client, session);
-        ids.stream()
-                .flatMap(word -> names.all(word, JobNames.Match.UNFINISHED).stream())
-                .forEach(id -> jobs.put(id, reconnect.read(() -> client.jobs().get(id)).value()));
-
         var watch = new JobWatch(client, session);
-        int firstFailure = ExitCode.OK;
-        for (Map.Entry<String, Job> job : jobs.entrySet()) {
-            long leftMillis = timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
-            int code =
-                    watch.explainedExitCode(
-                            JobStates.ended(job.getValue())
-                                    ? job.getValue()
-                                    : awaitEnd(watch, job.getKey(), leftMillis));
-            if (code == ExitCode.OK) {
-                session.say("job %s completed".formatted(job.getKey()));
-            } else if (firstFailure == ExitCode.OK) {
-                firstFailure = code;
+        for (String word : ids) {
+            if (names.run(word).orElse(null) instanceof String id) {
+                SubmittedWorkflow run = client.workflows().get(id).value();
+                all.put(
+                        id,
+                        millis ->
+                                within(
+                                        run.status() != null && run.status().finishedAt() != null
+                                                ? Long.MAX_VALUE
+                                                : millis,
+                                        "workflow " + id,
+                                        () ->
+                                                new WorkflowWait(client, session, Optional.empty())
+                                                        .await(run)));
+                continue;
             }
+            for (String id : names.all(word, JobNames.Match.UNFINISHED)) {
+                Job job = reconnect.read(() -> client.jobs().get(id)).value();
+                all.put(
+                        id,
+                        millis -> {
+                            int code =
+                                    watch.explainedExitCode(
+                                            JobStates.ended(job)
+                                                    ? job
+                                                    : within(
+                                                            millis,
+                                                            "job " + id,
+                                                            () -> watch.awaitEnd(id)));
+                            if (code == ExitCode.OK) {
+                                session.say("job %s completed".formatted(id));
+                            }
+                            return code;
+                        });
+            }
+        }
+        int firstFailure = ExitCode.OK;
+        for (Awaited one : all.values()) {
+            int code = one.exitCode(timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000);
+            firstFailure = firstFailure == ExitCode.OK ? code : firstFailure;
         }
         return firstFailure;
     }
 
+    private interface Awaited {
+        int exitCode(long timeoutMillis) throws IOException;
+    }
+
     /// Polls on another thread, so that the timeout also holds while no controller answers.
-    private static Job awaitEnd(JobWatch watch, String id, long millis) throws IOException {
-        var end = new FutureTask<>(() -> watch.awaitEnd(id));
+    private static <T> T within(long millis, String what, Callable<T> wait) throws IOException {
+        var end = new FutureTask<>(wait);
         Thread.ofPlatform().daemon().start(end);
         try {
             return end.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             throw new CliFailure(
                     ExitCode.TIMEOUT,
-                    "timed out waiting for job %s; it is not cancelled".formatted(id));
+                    "timed out waiting for %s; it is not cancelled".formatted(what));
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof RuntimeException cause) {
                 throw cause;

@@ -336,10 +336,7 @@ public final class JobRoutes implements ResourceApi {
         }
         JobFile.Accepted file = Bodies.file(body, request, now, views);
         if (file.schedule().isPresent()) {
-            ScheduleRoutes schedules = new ScheduleRoutes(asking);
-            return request.query().flag("dryRun")
-                    ? Reply.json(schedules.planned(request, file.schedule().get()))
-                    : schedules.put(request, file.schedule().get());
+            return new ScheduleRoutes(asking).submit(request, file.schedule().get());
         }
         AdmittedCommand admitted = admit(request, file.spec());
         if (request.query().flag("dryRun")) {
@@ -436,15 +433,18 @@ public final class JobRoutes implements ResourceApi {
         return Reply.json(new JobShape(views, controller.now()).full(job(id)));
     }
 
+    static CancelRequest cancelRequest(Request request) {
+        return Bodies.fields(
+                request,
+                fields ->
+                        new CancelRequest(
+                                fields.remark("reason").orElse(null),
+                                fields.truth("force").orElse(null)));
+    }
+
     private Reply cancel(Request request) {
         long id = JobNumbers.of(request, views);
-        CancelRequest body =
-                Bodies.fields(
-                        request,
-                        fields ->
-                                new CancelRequest(
-                                        fields.remark("reason").orElse(null),
-                                        fields.truth("force").orElse(null)));
+        CancelRequest body = cancelRequest(request);
         String reason = Objects.requireNonNullElse(body.reason(), "");
         if (Boolean.TRUE.equals(body.force())) {
             return act(id, at -> new Command.ForceCancelJob(at, id, Callers.by(request), reason));

@@ -5,6 +5,7 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.job.JobSubmission;
 import io.stoker.api.job.Schedule;
+import io.stoker.api.job.SubmittedWorkflow;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
@@ -12,6 +13,7 @@ import io.stoker.model.event.Event;
 import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -187,8 +189,14 @@ public final class ScheduleRoutes implements ResourceApi {
         return put(request, spec);
     }
 
+    Reply submit(Request request, ScheduleSpec spec) {
+        return request.query().flag("dryRun")
+                ? Reply.json(planned(request, spec))
+                : put(request, spec);
+    }
+
     /// Makes or replaces the schedule; 201 when it is new.
-    Reply put(Request request, ScheduleSpec spec) {
+    private Reply put(Request request, ScheduleSpec spec) {
         var admitted =
                 AdmittedCommand.of(controller, command(request, spec, IdempotencyKeys.of(request)));
         Asking.Done done = asking.ask(admitted.proposal());
@@ -239,7 +247,7 @@ public final class ScheduleRoutes implements ResourceApi {
     }
 
     /// {@return the schedule as it would be, not made}
-    Schedule planned(Request request, ScheduleSpec spec) {
+    private Schedule planned(Request request, ScheduleSpec spec) {
         var admitted =
                 AdmittedCommand.of(controller, command(request, spec, IdempotencyKeys.of(request)));
         asking.dryRun(admitted.dryRun());
@@ -267,7 +275,10 @@ public final class ScheduleRoutes implements ResourceApi {
                         schedule.cron().zone(),
                         Json.lower(schedule.overlap()),
                         schedule.paused(),
-                        JobSpecShape.of(schedule.job())),
+                        JobSpecShape.of(schedule.job()),
+                        schedule.workflow()
+                                .map(one -> WorkflowShape.of(one, List.of()).jobs())
+                                .orElse(null)),
                 new Schedule.Status(
                         next,
                         Json.time(image.waitingDueAt()),
@@ -278,9 +289,16 @@ public final class ScheduleRoutes implements ResourceApi {
     }
 
     private Schedule.Run run(ScheduleImage.Run run) {
+        Optional<SubmittedWorkflow> workflow =
+                views.resource(WorkflowRun.KIND, run.jobId(), WorkflowRun.class)
+                        .map(new WorkflowShape(views)::of);
         return new Schedule.Run(
                 Json.time(run.dueAt()),
                 run.jobId(),
-                views.job(run.jobId()).map(job -> job.state().name()).orElse(null));
+                workflow.map(SubmittedWorkflow::status)
+                        .map(SubmittedWorkflow.Status::state)
+                        .or(() -> views.job(run.jobId()).map(job -> job.state().name()))
+                        .orElse(null),
+                workflow.map(one -> one.metadata().id()).orElse(null));
     }
 }
