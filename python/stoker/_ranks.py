@@ -19,7 +19,9 @@ def ranks_of_worker(in_job: bool = True) -> tuple[int, int]:
     size = int(os.environ.get("WORLD_SIZE", 1))
     if "TORCHELASTIC_USE_AGENT_STORE" in os.environ and (in_job or size > 1):
         raise StokerError("torchrun restarts all ranks at each change; run the script itself, with `launcher: ranks`")
-    ranks = max(1, size // int(os.environ.get("STOKER_WORLD_SIZE", size)))
+    # The ranks of a role with its own program span only the workers in its gang file.
+    workers = worker.gang().world_size if "STOKER_ROLE" in os.environ else os.environ.get("STOKER_WORLD_SIZE", size)
+    ranks = max(1, size // int(workers))
     return ranks, int(os.environ.get("RANK", 0)) % ranks
 
 

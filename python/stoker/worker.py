@@ -9,7 +9,7 @@ import signal
 import threading
 import warnings
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, SupportsFloat, SupportsInt
 
@@ -47,6 +47,8 @@ class Gang:
     group: int = 1
     finishing: bool = False
     peers: tuple[Peer, ...] = ()
+    addresses: dict[str, dict[str, list[str]]] = field(default_factory=dict, hash=False)
+    """Each worker's `host:port`, by role and by the name of the port."""
 
 
 def gang() -> Gang:
@@ -67,6 +69,7 @@ def gang() -> Gang:
         now.get("group", 1),
         now.get("finishing", False),
         tuple(Peer(p["member"], p["rank"], p["address"], p["port"], p["replaces"]) for p in now.get("peers", ())),
+        now.get("addresses", {}),
     )
 
 

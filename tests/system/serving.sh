@@ -38,7 +38,7 @@ clean_up() {
 }
 on_exit clean_up
 
-cp "${STOKER_TRACES:-}/tiny-model/tiny.gguf" "$work" 2>/dev/null || "$conda/bin/python" "$programs/tiny_model.py" "$work/tiny.gguf"
+cp "${STOKER_TRACES:-}/tiny-model/tiny.gguf" "$work" 2>/dev/null || "$conda/bin/python" examples/roles/tiny_model.py "$work/tiny.gguf"
 
 next_port && gateway=127.0.0.1:$port
 controller_flags=(--gateway "$gateway")

@@ -14,6 +14,8 @@ public final class RoleVariables {
         if (!order.gang().membership().hasRoles()) {
             return;
         }
+        int member = order.allocation().rank();
+        order.gang().membership().peers().stream().filter(peer -> peer.member() == member).forEach(peer -> variables.put("STOKER_HOST", peer.address()));
         order.gang().membership().addressesByRole().forEach((role, ports) ->
                 ports.forEach((name, addresses) ->
                         variables.put("STOKER_ADDRESS_%s_%s".formatted(RolePrograms.inVariable(role), name.toUpperCase(Locale.ROOT)), String.join(",", addresses))));

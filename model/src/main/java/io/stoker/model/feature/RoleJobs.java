@@ -1,5 +1,7 @@
 package io.stoker.model.feature;
 
+import java.util.Optional;
+import java.util.function.Function;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Role;
@@ -16,11 +18,22 @@ import java.util.stream.IntStream;
 public final class RoleJobs {
     private RoleJobs() {}
 
-    /// {@return the job of each role; the job itself when its roles have no programs}
+    /// {@return for checks, each role as a job of the workers that its program spans; the job itself
+    /// when its roles have no programs}
     public static List<JobSpec> each(JobSpec job) {
         return job.programs().isEmpty()
                 ? List.of(job)
-                : IntStream.range(0, job.roles().size()).mapToObj(index -> ofRole(job, index)).toList();
+                : IntStream.range(0, job.roles().size()).mapToObj(index -> alone(job, index)).toList();
+    }
+
+    /// {@return the first thing that a check finds in a role}
+    public static Optional<String> refusal(JobSpec job, Function<JobSpec, Optional<String>> check) {
+        return job.programs().isEmpty() ? check.apply(job) : each(job).stream().flatMap(one -> check.apply(one).stream()).findFirst();
+    }
+
+    private static JobSpec alone(JobSpec job, int index) {
+        int rank = RolePrograms.firstRank(job, index);
+        return RolePrograms.narrowed(ofRole(job, index), rank, RolePrograms.inSpanBelow(job, rank, job.workers()));
     }
 
     /// {@return the order with the job of its worker's role} Private variables must be decrypted by

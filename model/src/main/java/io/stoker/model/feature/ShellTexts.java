@@ -30,6 +30,10 @@ public final class ShellTexts {
 
     /// {@return the key whose text has a byte order mark, or a first line that ends in CRLF}
     public static Optional<String> fromWindows(JobSpec job) {
+        return RoleJobs.refusal(job, ShellTexts::markedText);
+    }
+
+    private static Optional<String> markedText(JobSpec job) {
         Predicate<String> marked =
                 text ->
                         text.startsWith("\uFEFF")

@@ -1,5 +1,6 @@
 package io.stoker.spec.text;
 
+import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.ShellTexts;
@@ -23,6 +24,10 @@ public final class BashVariables {
 
     /// {@return why a job is refused whose shell text would not get one of its variables}
     public static Optional<String> refusal(JobSpec job) {
+        return RoleJobs.refusal(job, BashVariables::ofProgram);
+    }
+
+    private static Optional<String> ofProgram(JobSpec job) {
         if (!ShellTexts.anyWithoutInterpreter(job)) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.stoker.spec.text;
 
+import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.feature.Matrix;
@@ -23,6 +24,10 @@ public final class WorkerVariables {
 
     /// {@return why a job is refused whose workers would miss their GPUs or each other}
     public static Optional<String> refusal(JobSpec job) {
+        return RoleJobs.refusal(job, WorkerVariables::ofProgram);
+    }
+
+    private static Optional<String> ofProgram(JobSpec job) {
         // A batch script gets its submitter's variables as under Slurm.
         return ofGpus(job)
                 .or(() ->
