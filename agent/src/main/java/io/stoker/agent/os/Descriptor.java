@@ -7,6 +7,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -245,7 +246,9 @@ public record Descriptor(int number) implements AutoCloseable {
             number =
                     (int)
                             OPEN.invokeExact(
-                                    arena.allocateFrom(file.toString()), flags | CLOSE_ON_EXEC);
+                                    arena.allocateFrom(
+                                            Inode.bytes(file), StandardCharsets.ISO_8859_1),
+                                    flags | CLOSE_ON_EXEC);
         } catch (Throwable unexpected) {
             throw new IllegalStateException("open(2) threw", unexpected);
         }

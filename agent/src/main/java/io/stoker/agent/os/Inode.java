@@ -69,7 +69,7 @@ public record Inode(
     }
 
     /// {@return one character for each byte of the name} Only its URI keeps bytes that are no text.
-    private static String bytes(Path path) {
+    static String bytes(Path path) {
         String text = path.toString();
         return text.chars().allMatch(one -> one < 128)
                 ? text

@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Keeps what a worker wrote into its own directory as a part of its job's result. The files get a
@@ -64,16 +65,20 @@ public record BesideCode(WorkerDirectory worker) {
         }
     }
 
+    /// Changes no mode, because the worker may still run.
     static List<ResultEntry.Builder> written(WorkerDirectory worker, int rank) throws IOException {
+        return written(worker, rank, _ -> {});
+    }
+
+    private static List<ResultEntry.Builder> written(
+            WorkerDirectory worker, int rank, Consumer<OwnerAccess.Found> opener)
+            throws IOException {
         if (!Files.isDirectory(worker.work())) {
             return List.of();
         }
-        return new FolderScan()
-                .add(
-                        worker.work(),
-                        worker.files(),
-                        rank + 1,
-                        Optional.of(new WrittenFiles(worker, FileRights.OWN)))
+        var written = new WrittenFiles(worker, FileRights.OWN);
+        return worker.files()
+                .access(() -> new FolderScan().addWritten(worker.work(), rank + 1, written, opener))
                 .entries();
     }
 
@@ -107,7 +112,16 @@ public record BesideCode(WorkerDirectory worker) {
         if (!isCollected() || !(note().orElse(null) instanceof Note(PartFolder part, int rank))) {
             return;
         }
-        List<ResultEntry.Builder> entries = written(worker, rank);
+        var access = new OwnerAccess();
+        try {
+            collect(written(worker, rank, access::grant), part, rank);
+        } finally {
+            access.close(worker.files());
+        }
+    }
+
+    private void collect(List<ResultEntry.Builder> entries, PartFolder part, int rank)
+            throws IOException {
         boolean restored = Files.exists(worker.path().resolve(RESTORED));
         if (entries.isEmpty() && !restored) {
             return;
@@ -176,11 +190,15 @@ public record BesideCode(WorkerDirectory worker) {
                 try {
                     Files.createLink(place, original);
                 } catch (FileSystemException otherDisk) {
-                    Files.copy(
-                            original,
-                            place,
-                            StandardCopyOption.COPY_ATTRIBUTES,
-                            LinkOption.NOFOLLOW_LINKS);
+                    try (var access = new OwnerAccess()) {
+                        access.grant(OwnerAccess.find(original));
+                        Files.copy(
+                                original,
+                                place,
+                                StandardCopyOption.COPY_ATTRIBUTES,
+                                LinkOption.NOFOLLOW_LINKS);
+                    }
+                    FileModes.set(place, entry.getMode());
                 }
             }
         }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -45,6 +46,9 @@ final class FolderReader implements Closeable {
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private final MessageDigest digest = Sha256.newDigest();
 
+    /// Holds what the file that was opened last has needed.
+    private final OwnerAccess access = new OwnerAccess();
+
     // Neighbours in a manifest mostly share their folder.
     private @Nullable OpenFolder folder;
     private @Nullable Path root;
@@ -63,42 +67,67 @@ final class FolderReader implements Closeable {
     /// Opens a folder that its user may have replaced by a link.
     static OpenFolder open(Path root) throws IOException {
         OpenFolder opened = OpenFolder.of(root, FileRights.OWN);
-        Object named =
-                Files.readAttributes(root, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                        .fileKey();
-        if (!opened.attributes(Path.of(".")).fileKey().equals(named)) {
+        try {
+            Object named =
+                    Files.readAttributes(root, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                            .fileKey();
+            if (!opened.attributes(Path.of(".")).fileKey().equals(named)) {
+                throw new IOException(root + ": expected a folder, found a link");
+            }
+            return opened;
+        } catch (IOException failed) {
             opened.close();
-            throw new IOException(root + ": expected a folder, found a link");
+            throw failed;
         }
-        return opened;
     }
 
     private SeekableByteChannel open(ResultEntry entry) throws IOException {
         Path path = ResultPaths.toPath(ResultPaths.requireInside(entry.getPath()));
         Path start = roots.apply(entry);
+        if (!access.isEmpty()) {
+            close();
+        }
         if (!start.equals(root)) {
             files = rights.isPresent() ? rights.get() : UserFiles.ofOwner(start);
             root = start;
         }
-        Path parent = start.resolve(path).resolveSibling("");
         return files.access(() -> {
-            OpenFolder at = folder;
-            if (at == null || !at.path().equals(parent)) {
-                close();
-                at = open(start);
-                for (int i = 0; i < path.getNameCount() - 1; i++) {
-                    try (OpenFolder outer = at) {
-                        at = outer.folder(path.getName(i));
-                    }
-                }
-                folder = at;
+            try {
+                // Holes are found by the path, which must stay readable.
+                return open(start, path, entry.getSparse());
+            } catch (AccessDeniedException closed) {
+                return open(start, path, true);
             }
-            // Opening a named pipe would wait for its other end.
-            if (!at.attributes(path.getFileName()).isRegularFile()) {
-                throw new NoSuchFileException(entry.getPath());
-            }
-            return at.file(path.getFileName());
         });
+    }
+
+    /// @param grants whether the owner gets the permissions that it lacks on the way
+    private SeekableByteChannel open(Path start, Path path, boolean grants) throws IOException {
+        OpenFolder at = folder;
+        if (grants || at == null || !at.path().equals(start.resolve(path).resolveSibling(""))) {
+            closeFolder();
+            if (grants) {
+                access.grant(OwnerAccess.find(start));
+            }
+            at = open(start);
+            for (int i = 0; i < path.getNameCount() - 1; i++) {
+                try (OpenFolder outer = at) {
+                    if (grants) {
+                        access.grant(OwnerAccess.find(outer, path.getName(i)));
+                    }
+                    at = outer.folder(path.getName(i));
+                }
+            }
+            folder = at;
+        }
+        // Opening a named pipe would wait for its other end.
+        if (!at.attributes(path.getFileName()).isRegularFile()) {
+            throw new NoSuchFileException(ResultPaths.of(path));
+        }
+        if (grants) {
+            access.grant(OwnerAccess.find(at, path.getFileName()));
+        }
+        return at.file(path.getFileName());
     }
 
     private ByteBuffer chunk(SeekableByteChannel file, ResultEntry entry, long size, long chunk)
@@ -239,6 +268,11 @@ final class FolderReader implements Closeable {
 
     @Override
     public void close() throws IOException {
+        access.close(files);
+        closeFolder();
+    }
+
+    private void closeFolder() throws IOException {
         if (folder != null) {
             folder.close();
             folder = null;

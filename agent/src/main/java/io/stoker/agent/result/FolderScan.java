@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Lists a job's folders with its user's rights. No link is followed, also when it replaces a
 /// folder meanwhile: each name is opened relative to its open parent. For one thread.
@@ -36,20 +37,32 @@ final class FolderScan {
 
     /// Adds all that lies below a folder, unless that is missing.
     FolderScan add(Path root, UserFiles files, int beside) throws IOException {
-        return add(root, files, beside, Optional.empty());
+        return files.access(() -> {
+            try (var access = new OwnerAccess()) {
+                return add(new Walk(root, beside, Optional.empty(), access::grant));
+            }
+        });
     }
 
-    /// @param written chooses the files; folders without any are then left out
-    FolderScan add(Path root, UserFiles files, int beside, Optional<WrittenFiles> written)
+    /// Adds the files that a worker has written, without folders that have none. The caller has the
+    /// user's rights.
+    ///
+    /// @param opener gets each folder before it is read; one that stays closed is left out
+    FolderScan addWritten(
+            Path work, int beside, WrittenFiles written, Consumer<OwnerAccess.Found> opener)
             throws IOException {
-        files.access(() -> {
-            try (OpenFolder folder = FolderReader.open(root)) {
-                new Walk(root, beside, written).children(folder, "", 0);
-            } catch (NoSuchFileException missing) {
-                // A job may delete its own folder.
+        return add(new Walk(work, beside, Optional.of(written), opener));
+    }
+
+    private FolderScan add(Walk walk) throws IOException {
+        try {
+            walk.opener.accept(OwnerAccess.find(walk.root));
+            try (OpenFolder folder = FolderReader.open(walk.root)) {
+                walk.children(folder, "", 0);
             }
-            return null;
-        });
+        } catch (NoSuchFileException missing) {
+            // A job may delete its own folder.
+        }
         return this;
     }
 
@@ -57,8 +70,10 @@ final class FolderScan {
     FolderScan addItself(Path path, UserFiles files) throws IOException {
         Path name = path.getFileName();
         return files.access(() -> {
-            try (OpenFolder parent = FolderReader.open(path.resolveSibling(""))) {
-                new Walk(path, 0, Optional.empty()).child(parent, name, ResultPaths.of(name), 0);
+            try (OpenFolder parent = FolderReader.open(path.resolveSibling(""));
+                    var access = new OwnerAccess()) {
+                new Walk(path, 0, Optional.empty(), access::grant)
+                        .child(parent, name, ResultPaths.of(name), 0);
             }
             return this;
         });
@@ -76,11 +91,17 @@ final class FolderScan {
         private final Path root;
         private final int beside;
         private final Optional<WrittenFiles> written;
+        private final Consumer<OwnerAccess.Found> opener;
 
-        Walk(Path root, int beside, Optional<WrittenFiles> written) {
+        Walk(
+                Path root,
+                int beside,
+                Optional<WrittenFiles> written,
+                Consumer<OwnerAccess.Found> opener) {
             this.root = root;
             this.beside = beside;
             this.written = written;
+            this.opener = opener;
         }
 
         void children(OpenFolder folder, String path, int depth) throws IOException {
@@ -114,8 +135,9 @@ final class FolderScan {
 
         private void child(OpenFolder folder, Path name, String path, int depth)
                 throws IOException {
-            var found = (PosixFileAttributes) folder.attributes(name);
-            Path file = folder.path().resolve(name);
+            OwnerAccess.Found child = OwnerAccess.find(folder, name);
+            PosixFileAttributes found = child.attributes();
+            Path file = child.path();
             if (written.isPresent() && !written.get().mayHold(file, found.isDirectory())) {
                 return;
             }
@@ -123,12 +145,10 @@ final class FolderScan {
                     ResultEntry.newBuilder()
                             .setPath(path)
                             .setBeside(beside)
-                            .setMode(
-                                    found.permissions().stream()
-                                            .mapToInt(one -> 0400 >> one.ordinal())
-                                            .sum())
+                            .setMode(child.mode())
                             .setModifiedNanos(found.lastModifiedTime().to(TimeUnit.NANOSECONDS));
             if (found.isDirectory()) {
+                opener.accept(child);
                 try (OpenFolder inner = folder.folder(name)) {
                     entries.add(entry);
                     children(inner, path, depth + 1);

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 /// Makes one folder of the layers that a worker reads as one input.
 ///
 /// @param input the job whose result it is; 0 for a named result
+/// @param unanswered whether `remote` has failed because it sent nothing
 /// @param mounted whether the worker gets the folder that it has used last as a read-only mount
 record InputFolder(
         NodeResults results,
@@ -42,25 +43,15 @@ record InputFolder(
         StartingWorker worker,
         long input,
         ResultSource remote,
+        BooleanSupplier unanswered,
         BooleanSupplier mounted) {
 
     /// {@return the folder in place if it is all here, else a copy, which is made unless it is
     /// here}
     Path of(ResultPlan plan) throws IOException {
-        Path folder = find(plan.getLayersList());
-        for (ResultLayer layer : plan.getLayersList()) {
-            // A merged folder has hard links to the originals.
-            if (isOriginal(layer) && layer.getEnded() && !mounted.getAsBoolean()) {
-                WriteProtection.apply(
-                        PartFolder.of(results.directories(), layer.getFolder()), results.locks());
-            }
-        }
-        return folder;
-    }
-
-    private Path find(List<ResultLayer> layers) throws IOException {
+        List<ResultLayer> layers = plan.getLayersList();
         if (inPlace(layers).orElse(null) instanceof Path original) {
-            copies.use(worker.directory(), original);
+            use(original, layers);
             return original;
         }
         boolean besideOriginals =
@@ -77,19 +68,33 @@ record InputFolder(
         String name =
                 label(layers.getFirst())
                         + version(layers, besideOriginals ? "" : ProcessStat.bootId());
-        try (var _ = results.locks().lock(parent.resolve(name))) {
+        try (PathLocks.Held lock = results.locks().lock(parent.resolve(name))) {
             // A copy that a job has changed may still be in use, so the next one gets another name.
             for (int number = 1; ; number++) {
                 Path place = parent.resolve(name + "." + number);
                 PartFolder copy = PartFolder.whole(place);
-                copies.use(worker.directory(), copy.outputs());
+                use(copy.outputs(), layers);
                 if (Files.notExists(place)) {
-                    fetch(layers, place);
+                    try {
+                        fetch(layers, place);
+                    } catch (IOException failed) {
+                        throw unanswered.getAsBoolean() ? lock.stall() : failed;
+                    }
                 } else if (!isIntact(copy)) {
                     continue;
                 }
                 Files.readAllLines(copy.note("notes")).forEach(worker.directory()::explain);
                 return copy.outputs();
+            }
+        }
+    }
+
+    private void use(Path folder, List<ResultLayer> layers) throws IOException {
+        copies.use(worker.directory(), folder);
+        for (ResultLayer layer : layers) {
+            // A merged folder has hard links to the originals.
+            if (isOriginal(layer) && layer.getEnded() && !mounted.getAsBoolean()) {
+                WriteProtection.apply(results, layer.getFolder());
             }
         }
     }

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// Gives a starting worker the results of the jobs that it has waited for, or keeps it from
 /// starting. Blocks; safe for any thread.
 public final class NodeInputs {
-    /// How long a start holds its GPUs for a source that does not answer.
+    /// How long a start holds its GPUs while no data come: the source hangs or still hashes its
+    /// files, or the leader has no turn for the transfer.
+    private static final Duration SILENCE_TIME = Duration.ofSeconds(14);
+
+    /// How long a start holds its GPUs for a source that fails.
     private static final Duration RETRY_TIME = Duration.ofSeconds(5);
 
     /// Long enough for an election, or for the restart of the leader.
@@ -83,7 +87,8 @@ public final class NodeInputs {
         long failedAt = 0;
         for (int tries = 1; ; tries++) {
             ResultException failure;
-            try (Exchange leader = worker.call()) {
+            boolean stalled = false;
+            try (Exchange leader = call(worker)) {
                 ResultPlan plan =
                         leader.ask(
                                 ResultRequest.newBuilder().setInput(request), ResultPlan.parser());
@@ -96,6 +101,7 @@ public final class NodeInputs {
                                                 worker,
                                                 request.getJobId(),
                                                 worker.remote(leader),
+                                                leader.frames()::isUnanswered,
                                                 mounted)
                                         .of(plan);
                 plan.getNotesList().forEach(worker.directory()::explain);
@@ -104,11 +110,23 @@ public final class NodeInputs {
                 failure = reported(worker, request, failed);
             } catch (IOException failed) {
                 failure = ResultException.of(failed, ResultException.Kind.AWAY);
+                stalled = failed instanceof PathLocks.Stalled;
             }
-            failedAt = tries == 1 ? System.nanoTime() : failedAt;
+            if (tries == 1) {
+                failedAt = System.nanoTime();
+            }
+            if (stalled) {
+                failedAt -= SILENCE_TIME.toNanos();
+            }
             giveUpIfDue(worker, request, failure, Duration.ofNanos(System.nanoTime() - failedAt));
             worker.pause();
         }
+    }
+
+    private static Exchange call(StartingWorker worker) throws IOException {
+        Exchange leader = worker.call();
+        leader.frames().expectAnswersWithin(SILENCE_TIME);
+        return leader;
     }
 
     /// {@return the failure; one that may pass if the leader knows what to do without that disk}
@@ -124,7 +142,7 @@ public final class NodeInputs {
                         .setLayer(failed.layer)
                         .setGone(kind == ResultException.Kind.GONE)
                         .setWhy(String.valueOf(failed.failure.getMessage()));
-        try (Exchange leader = worker.call()) {
+        try (Exchange leader = call(worker)) {
             leader.tell(ResultRequest.newBuilder().setLost(lost));
             return new ResultException(ResultException.Kind.AWAY, lost.getWhy());
         } catch (IOException refused) {
@@ -145,18 +163,18 @@ public final class NodeInputs {
             case NO_ROOM -> throw new Program.NotRunnable(126, text);
             case GONE, DAMAGED, REFUSED -> throw Program.NotRunnable.onAnyNode(126, text);
             case AWAY -> {
-                if (failing.compareTo(LEADER_TIME) > 0) {
-                    throw new IOException(text);
-                }
                 if (failing.compareTo(RETRY_TIME) > 0) {
                     // The leader then ends the attempt, which aborts this start.
-                    try (Exchange leader = worker.call()) {
+                    try (Exchange leader = call(worker)) {
                         leader.tell(
                                 ResultRequest.newBuilder()
                                         .setAwait(input.toBuilder().setWhy(text)));
                     } catch (IOException noLeader) {
                         // The next try asks again.
                     }
+                }
+                if (failing.compareTo(LEADER_TIME) > 0) {
+                    throw new IOException(text);
                 }
             }
         }

@@ -24,6 +24,8 @@ import java.util.Queue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,9 @@ final class RemoteFiles implements ResultSource {
 
     /// Requests of 1 MiB that are under way at once.
     private static final int WINDOW = 4;
+
+    /// Then the leader is asked, before a job that waits for its input gives up its GPUs.
+    private static final long PEER_SECONDS = 10;
 
     private final ResultSource leader;
     private final PeerSecret secret;
@@ -128,8 +133,8 @@ final class RemoteFiles implements ResultSource {
 
         private InputStream answer(Request request) throws IOException {
             try {
-                return request.answer().get();
-            } catch (ExecutionException failed) {
+                return request.answer().get(PEER_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException failed) {
                 LOG.info(
                         "job {}: its result is read through the leader: {}",
                         folder.getJobId(),

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /// The steps that bring a worker the files of earlier attempts and of other jobs.
 final class ResultSteps {
 
-    /// Time for the hashing of a large result on another node, which shows no progress.
+    /// Time for the hashing of a large result, which shows no progress.
     private static final long PAUSE_MILLIS = 3_600_000;
 
     /// Each takes a call of `mount`.

@@ -2,7 +2,9 @@ package io.stoker.agent.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.FileModes;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultManifest;
@@ -34,8 +36,8 @@ class WriteProtectionTest {
         FileModes.set(Files.writeString(inner.resolve("fixed"), "2"), 0444);
         ResultManifest before = node.list(folder, ResultRequest.Listing.HASHED);
 
-        WriteProtection.apply(part, node.locks());
-        WriteProtection.apply(part, node.locks());
+        WriteProtection.apply(node, folder);
+        WriteProtection.apply(node, folder);
 
         assertThat(mode(inner.resolve("program"))).isEqualTo("r-xr-xr-x");
         assertThat(List.of(mode(inner), mode(part.outputs())))
@@ -43,5 +45,37 @@ class WriteProtectionTest {
         assertThat(mode(outside)).startsWith("rw");
         assertThat(node.list(folder, ResultRequest.Listing.SEALED)).isEqualTo(before);
         assertThat(NodeResults.verify(part, part.manifest(1), before)).isTrue();
+    }
+
+    @Test
+    void aFileWithANameOutsideTheResultKeepsItsMode() throws IOException {
+        var folder =
+                ResultFolder.newBuilder()
+                        .setJobId(7)
+                        .setJobFolder("7")
+                        .setRun(1)
+                        .setAttempt(1)
+                        .build();
+        var node = new NodeResults(Directories.below(directory.resolve("node"), ""));
+        PartFolder part = PartFolder.of(node.directories(), folder);
+        Path outputs = Files.createDirectories(part.outputs());
+        Path beside = Files.createDirectories(part.beside(0));
+        Path work =
+                Files.createDirectories(
+                        WorkerDirectory.of(node.directories().workers(), new WorkerKey(7, 1, 0))
+                                .work());
+        Path cached = Files.writeString(directory.resolve("cached"), "1");
+        Path cachedToo = Files.writeString(directory.resolve("cached-too"), "2");
+        Files.createLink(outputs.resolve("model"), cached);
+        Files.createLink(
+                beside.resolve("model"), Files.createLink(work.resolve("model"), cachedToo));
+        Files.createLink(outputs.resolve("best"), Files.writeString(outputs.resolve("last"), "3"));
+        Files.createLink(beside.resolve("log"), Files.writeString(work.resolve("log"), "4"));
+
+        WriteProtection.apply(node, folder);
+
+        assertThat(List.of(mode(cached), mode(cachedToo))).allMatch(one -> one.startsWith("rw"));
+        assertThat(List.of(mode(outputs.resolve("best")), mode(beside.resolve("log"))))
+                .allMatch(one -> one.startsWith("r-"));
     }
 }

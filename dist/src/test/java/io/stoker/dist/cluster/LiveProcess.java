@@ -150,6 +150,35 @@ public final class LiveProcess implements AutoCloseable {
                 .set("XDG_STATE_HOME", folder.resolve(".local/state").toString());
     }
 
+    /// {@return the address of its port for agents}
+    String agentsAddress() {
+        return command.get(command.lastIndexOf("--agents") + 1);
+    }
+
+    /// Starts the agent of another node, which the caller ends.
+    Process agent(String name, int gpus) throws IOException {
+        var builder =
+                new ProcessBuilder(
+                                java(
+                                        List.of(
+                                                "agent",
+                                                "--agents",
+                                                agentsAddress(),
+                                                "--server",
+                                                url(),
+                                                "--node-name",
+                                                name,
+                                                "--gpus",
+                                                Integer.toString(gpus),
+                                                "--data-dir",
+                                                folder + "/" + name)))
+                        .redirectErrorStream(true)
+                        .redirectOutput(folder.resolve(name + ".log").toFile());
+        builder.environment().put("HOME", folder.toString());
+        builder.environment().remove("XDG_STATE_HOME");
+        return builder.start();
+    }
+
     public String url() {
         return "http://127.0.0.1:" + httpPort;
     }

@@ -38,32 +38,7 @@ class LostPipesIT {
     }
 
     private Process agent(String name) throws IOException {
-        String address =
-                controller
-                        .shell()
-                        .run("controllers", "-o", "json")
-                        .out()
-                        .replaceAll("(?s).*\"agents\": ?\"([^\"]*).*", "$1");
-        var builder =
-                new ProcessBuilder(
-                                LiveProcess.java(
-                                        List.of(
-                                                "agent",
-                                                "--agents",
-                                                address,
-                                                "--server",
-                                                controller.url(),
-                                                "--node-name",
-                                                name,
-                                                "--gpus",
-                                                "1",
-                                                "--data-dir",
-                                                folder + "/" + name)))
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve(name + ".log").toFile());
-        builder.environment().put("HOME", folder.toString());
-        builder.environment().remove("XDG_STATE_HOME");
-        agents.add(builder.start());
+        agents.add(controller.agent(name, 1));
         return agents.getLast();
     }
 

@@ -38,6 +38,10 @@ public final class Frames implements AutoCloseable {
     private volatile long readingSince;
     private volatile boolean reading;
 
+    private volatile long awaitedSince;
+    private volatile long answerNanos = Long.MAX_VALUE;
+    private volatile boolean unanswered;
+
     /// The number on the wire is the ordinal.
     public enum Type {
         PING,
@@ -89,6 +93,7 @@ public final class Frames implements AutoCloseable {
     ///
     /// @throws IOException when the tunnel is closed
     public Frame read() throws IOException {
+        awaitedSince = System.nanoTime();
         try {
             while (true) {
                 readingSince = System.nanoTime();
@@ -168,6 +173,16 @@ public final class Frames implements AutoCloseable {
                 });
     }
 
+    /// Closes the tunnel when a read has got only pings for this time, or up to 5 s more.
+    public void expectAnswersWithin(Duration time) {
+        answerNanos = time.toNanos();
+    }
+
+    /// {@return whether [#expectAnswersWithin] has closed the tunnel}
+    public boolean isUnanswered() {
+        return unanswered;
+    }
+
     /// Runs something once the tunnel is closed or found broken.
     public void onClose(Runnable action) {
         closed.thenRun(action);
@@ -178,6 +193,10 @@ public final class Frames implements AutoCloseable {
         try {
             while (!reading || System.nanoTime() - readingSince < TIMEOUT_NANOS) {
                 Thread.sleep(PING_MILLIS);
+                if (reading && System.nanoTime() - awaitedSince > answerNanos) {
+                    unanswered = true;
+                    break;
+                }
                 // A ping may block behind data that the other end does not read.
                 if (ping == Thread.currentThread() || !ping.isAlive()) {
                     ping = Thread.startVirtualThread(this::ping);

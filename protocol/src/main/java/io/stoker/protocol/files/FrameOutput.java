@@ -5,12 +5,17 @@ import io.stoker.model.edge.Frames;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 
 /// Collects bytes into `DATA` frames.
 public final class FrameOutput extends OutputStream {
+    /// A slow source of small files would take minutes to fill a frame, and look stalled.
+    private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Frames frames;
     private byte[] buffer = new byte[1 << 10];
     private int filled;
+    private long flushedAt = System.nanoTime();
 
     public FrameOutput(Frames frames) {
         this.frames = frames;
@@ -35,6 +40,9 @@ public final class FrameOutput extends OutputStream {
                 flush();
             }
         }
+        if (System.nanoTime() - flushedAt > HOLD_NANOS) {
+            flush();
+        }
     }
 
     @Override
@@ -42,6 +50,7 @@ public final class FrameOutput extends OutputStream {
         if (filled > 0) {
             frames.write(Frames.Type.DATA, buffer, filled);
             filled = 0;
+            flushedAt = System.nanoTime();
         }
     }
 }

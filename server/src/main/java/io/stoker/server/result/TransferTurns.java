@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Bounds the transfers that pass through the leader, each of which holds a few MiB. One that has
-/// not got on for some seconds no longer counts, so a stalled node delays nobody else.
+/// Bounds the transfers that pass through the leader, each of which holds a few MiB, or 16 from the
+/// store. One that has not got on for some seconds no longer counts, so a stalled node delays
+/// nobody else.
 final class TransferTurns {
     private static final int MAX_MOVING = 32;
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
