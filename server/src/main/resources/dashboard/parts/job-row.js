@@ -43,7 +43,7 @@ export function jobRow(job, { picked, at, pick, act }) {
 // An array's tasks by state, as a link to the list of them.
 export function taskCounts({ metadata, status: { tasks } }) {
   const failed = tasks.failed + tasks.timedOut + tasks.deadlineMissed + tasks.rejected;
-  const parts = [[tasks.succeeded, 'done'], [tasks.running, 'running'], [tasks.pending, 'pending'], [failed, 'failed'], [tasks.cancelled, 'cancelled']];
+  const parts = [[tasks.succeeded, 'done'], [tasks.running, 'running'], [tasks.pending, 'pending'], [tasks.stopped, 'stopped'], [failed, 'failed'], [tasks.cancelled, 'cancelled']];
   return html`<a class="quiet-link" data-tasks href=${link('jobs', '', { array: metadata.id })}>${count(tasks.count)} tasks</a>
     <span class="muted">${parts.filter(([n]) => n).map(([n, word]) => `${count(n)} ${word}`).join(', ')}</span>`;
 }

@@ -16,6 +16,7 @@ import './line-chart.js';
  * @property {number} index
  * @property {string} name
  * @property {string} state
+ * @property {boolean} best
  * @property {?number} exitCode
  * @property {?number} step
  * @property {Record<string, string>} values
@@ -67,11 +68,15 @@ class JobTasks extends JobPanel {
   /** @param {Task[]} tasks */
   ranking(tasks) {
     const all = names(tasks, 'metrics').sort();
-    const metric = this.chosen.metric ?? lossName(all) ?? all.find((name) => name !== 'step_seconds') ?? '';
-    const highest = this.chosen.highest ?? !LOWER_IS_BETTER.test(metric);
+    const { search } = this.job.spec;
+    const metric =
+      this.chosen.metric ?? search?.metric ?? lossName(all) ?? all.find((name) => name !== 'step_seconds') ?? '';
+    const goal = metric === search?.metric ? search.goal === 'max' : undefined;
+    const highest = this.chosen.highest ?? goal ?? !LOWER_IS_BETTER.test(metric);
     const value = metricOf(metric);
     const ranked = sorted(tasks, value, highest).filter((task) => value(task) !== undefined);
-    return { all, metric, highest, value, ranked };
+    const best = ranked.find((task) => task.best && highest === goal) ?? ranked[0];
+    return { all, metric, highest, value, ranked, best };
   }
 
   /** Reads the curves of the best tasks, and again only when a task has reported more. @param {Task[]} tasks @param {AbortSignal} signal */
@@ -140,7 +145,7 @@ class JobTasks extends JobPanel {
   }
 
   /** @param {ReturnType<JobTasks['ranking']>} ranking */
-  chart({ all, metric, highest, value, ranked }) {
+  chart({ all, metric, highest, value, ranked, best }) {
     const drawn = ranked.slice(0, MAX_CURVES);
     /** @param {string | number} id */
     const pointsOf = (id) => {
@@ -156,7 +161,6 @@ class JobTasks extends JobPanel {
       colour: COLOURS[i] ?? 'idle',
       quiet: i >= COLOURS.length,
     }));
-    const [best] = ranked;
     const broken = ranked.filter((task) => value(task) === null).length;
     const { total } = this.tasks.value.metadata;
     /** @param {{target: HTMLSelectElement}} event */

@@ -218,7 +218,7 @@ customElements.define('job-screen', JobScreen);
 
 function canRunAgain({ metadata, spec, status: { state, tasks } }) {
   const managed = 'stoker.io/service' in metadata.labels || spec.workload.executor === 'pods';
-  return !isLive(state) && state !== 'REJECTED' && !managed && (!tasks || tasks.succeeded < tasks.count);
+  return !isLive(state) && state !== 'REJECTED' && !managed && (!tasks || tasks.succeeded + tasks.stopped < tasks.count);
 }
 
 function forward(id, port, local) {

@@ -58,6 +58,7 @@ import io.stoker.protocol.proto.WorkerProgress;
 import io.stoker.protocol.proto.WorkerSilence;
 import io.stoker.protocol.proto.WorkerStarted;
 import io.stoker.protocol.proto.WorkerUse;
+import io.stoker.protocol.search.SearchCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -126,7 +127,11 @@ final class Wire {
                                     .setReport(started.report()));
             case Message.Exited exited ->
                     out.setExited(
-                            measured(vitals.use().meters().finalTotal(exited.key()))
+                            withTrial(
+                                            measured(
+                                                    vitals.use().meters().finalTotal(exited.key())),
+                                            progress,
+                                            exited)
                                     .setJobId(exited.key().jobId())
                                     .setEpoch(exited.key().epoch())
                                     .setRank(exited.key().rank())
@@ -223,7 +228,16 @@ final class Wire {
                 .build();
     }
 
-    private static WorkerProgress encode(ProgressBoard.Newest newest) {
+    /// The last value goes with the exit, which the next heartbeat would not overtake.
+    private static WorkerExited.Builder withTrial(
+            WorkerExited.Builder out, ProgressBoard progress, Message.Exited exited) {
+        progress.trial(exited.key(), exited.exit().cause() == Cause.SUCCESS)
+                .map(SearchCodec::encode)
+                .ifPresent(out::setTrial);
+        return out;
+    }
+
+    private static WorkerProgress encode(ProgressBoard.Newest newest, ProgressBoard progress) {
         WorkerProgress.Builder out =
                 WorkerProgress.newBuilder()
                         .setJobId(newest.key().jobId())
@@ -231,6 +245,7 @@ final class Wire {
                         .setRank(newest.key().rank())
                         .setStep(newest.step())
                         .setOf(newest.of());
+        progress.trial(newest.key(), false).map(SearchCodec::encode).ifPresent(out::setTrial);
         for (Said.Scalar scalar : newest.scalars()) {
             out.addScalars(
                     WorkerProgress.Scalar.newBuilder()
@@ -256,7 +271,7 @@ final class Wire {
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
                         .setMemoryUsedBytes(readings.host().memoryUsedBytes());
         vitals.use().describe(out);
-        progress.take().forEach(one -> out.addProgress(encode(one)));
+        progress.take().forEach(one -> out.addProgress(encode(one, progress)));
         progress.joined().forEach(key -> out.addJoined(encode(key)));
         out.addAllGpus(
                 vitals.changed().toSend(readings.gpus().stream().map(Wire::encode).toList()));
@@ -489,8 +504,17 @@ final class Wire {
                                         one.getRank(),
                                         one.getAddress(),
                                         one.getPort(),
-                                        one.getReplaces())).toList(),
- m.getAddressesList().stream().map(one -> new Membership.Address(one.getRole(), one.getName(), one.getRank(), one.getHost(), one.getPort())).toList());
+                                        one.getReplaces()))
+                        .toList(),
+                m.getAddressesList().stream()
+                        .map(one ->
+                                new Membership.Address(
+                                        one.getRole(),
+                                        one.getName(),
+                                        one.getRank(),
+                                        one.getHost(),
+                                        one.getPort()))
+                        .toList());
     }
 
     private static WorkerExited.Builder measured(MeasuredUse total) {

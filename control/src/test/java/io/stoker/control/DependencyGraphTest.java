@@ -118,7 +118,7 @@ class DependencyGraphTest {
             case AFTER ->
                     other.firstStartedAt() != 0 && other.firstStartedAt() + on.delayMillis() <= at;
             case AFTERANY -> ended;
-            case AFTEROK, AFTERCORR -> ended && well;
+            case AFTEROK, AFTERCORR, BEST -> ended && well;
             case AFTERNOTOK -> ended && !well;
             case SINGLETON -> throw new AssertionError("judged above");
         };

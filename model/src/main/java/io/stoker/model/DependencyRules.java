@@ -28,7 +28,10 @@ public record DependencyRules(boolean any, List<Condition> conditions) {
         /// The task of the same index of the other array has ended with success.
         AFTERCORR,
         /// No other job of this name and user runs or waits before it.
-        SINGLETON
+        SINGLETON,
+        /// The other job is a sweep with `search` that has completed, and so has a best task. Slurm
+        /// has no such word.
+        BEST
     }
 
     /// One thing to wait for.
@@ -62,7 +65,7 @@ public record DependencyRules(boolean any, List<Condition> conditions) {
                                 : "%s:%d+%sms"
                                         .formatted(word, jobId, delayMillis)
                                         .replaceFirst("000ms$", "s");
-                case AFTERANY, AFTEROK, AFTERNOTOK, AFTERCORR -> word + ":" + jobId;
+                case AFTERANY, AFTEROK, AFTERNOTOK, AFTERCORR, BEST -> word + ":" + jobId;
             };
         }
 
@@ -74,7 +77,7 @@ public record DependencyRules(boolean any, List<Condition> conditions) {
         /// @param other where the other job stands, empty when the state forgot it
         public boolean lost(java.util.Optional<JobState> other) {
             return switch (kind) {
-                case AFTEROK, AFTERCORR ->
+                case AFTEROK, AFTERCORR, BEST ->
                         other.isEmpty()
                                 || other.get().terminal() && other.get() != JobState.COMPLETED;
                 case AFTERNOTOK -> other.isEmpty() || other.get() == JobState.COMPLETED;
@@ -119,6 +122,15 @@ public record DependencyRules(boolean any, List<Condition> conditions) {
                 .map(Condition::jobId)
                 .distinct()
                 .toList();
+    }
+
+    public boolean has(Kind kind) {
+        for (Condition one : conditions) {
+            if (one.kind() == kind) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// {@return whether it waits for nobody}

@@ -88,6 +88,7 @@ public record InputRules(
         var byIndex = new TreeSet<>(optional);
         for (DependencyRules.Condition one : job.dependencies().conditions()) {
             if (one.kind() == DependencyRules.Kind.AFTEROK
+                    || one.kind() == DependencyRules.Kind.BEST
                     || one.kind() == DependencyRules.Kind.AFTERCORR) {
                 optional.remove(one.jobId());
             }

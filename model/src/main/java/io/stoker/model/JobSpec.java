@@ -3,6 +3,7 @@ package io.stoker.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.capacity.WorkerRequest;
+import io.stoker.model.search.SearchRules;
 import io.stoker.model.text.Texts;
 import java.util.Collections;
 import java.util.List;
@@ -46,6 +47,7 @@ import java.util.SortedMap;
 /// @param results what it leaves for others
 /// @param privateVariables further variables, whose values are encrypted
 /// @param setupKey the files on which its `setup` depends; absent where that is not cached
+/// @param search how its array draws, stops and chooses tasks
 @RecordBuilder
 public record JobSpec(
         String name,
@@ -82,7 +84,8 @@ public record JobSpec(
         LogRules logs,
         ResultRules results,
         PrivateVariables privateVariables,
-        Optional<List<String>> setupKey) {
+        Optional<List<String>> setupKey,
+        Optional<SearchRules> search) {
     /// The user of a job that was submitted without a token and names nobody.
     public static final String NO_USER = "unknown";
 
@@ -139,6 +142,7 @@ public record JobSpec(
                     LogRules.DEFAULT,
                     ResultRules.NONE,
                     PrivateVariables.NONE,
+                    Optional.empty(),
                     Optional.empty());
 
     public JobSpec {

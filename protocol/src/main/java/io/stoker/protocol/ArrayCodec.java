@@ -5,8 +5,10 @@ import io.stoker.model.ArrayTask;
 import io.stoker.model.array.ArrayImage;
 import io.stoker.model.array.Places;
 import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.search.SearchProgress;
 import io.stoker.protocol.proto.ArrayProgressRecord;
 import io.stoker.protocol.proto.ArrayRange;
+import io.stoker.protocol.search.SearchCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -75,6 +77,9 @@ final class ArrayCodec {
             Arrays.stream(image.left().words()).forEach(record::addLeft);
             Arrays.stream(image.ended().words()).forEach(record::addEnded);
         }
+        if (!image.search().equals(SearchProgress.NONE)) {
+            record.setSearch(SearchCodec.encode(image.search()));
+        }
         for (long word : image.succeeded().words()) {
             record.addSucceeded(word);
         }
@@ -91,7 +96,8 @@ final class ArrayCodec {
                 record.getRunning(),
                 record.getBegun(),
                 record.getAllBegunAt(),
-                ImageCodec.decode(record.getAccount()));
+                ImageCodec.decode(record.getAccount()),
+                record.hasSearch() ? SearchCodec.decode(record.getSearch()) : SearchProgress.NONE);
     }
 
     private static Places places(List<Long> words) {

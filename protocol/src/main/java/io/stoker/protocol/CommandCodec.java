@@ -13,6 +13,7 @@ import io.stoker.model.command.PodCommand;
 import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RecoveryCommand;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.command.RequiredFeature;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.command.RightSizeCommand;
@@ -28,6 +29,7 @@ import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.SimilarJobsRecord;
 import io.stoker.protocol.result.NamedResultCodec;
 import io.stoker.protocol.result.ResultCodec;
+import io.stoker.protocol.search.SearchCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,6 +190,7 @@ public final class CommandCodec {
             case UserCommand c -> record.setUser(UserCodec.encode(c));
             case Command.RecordUsage c -> record.setRecordUsage(KeyCodec.encode(c));
             case SecretCommand c -> record.setUser(UserCodec.encode(c));
+            case ReportTrial c -> record.setReportTrial(SearchCodec.encode(c));
             case ResultCommand c -> record.setResult(ResultCodec.encode(c));
             case NamedResultCommand c -> record.setNamedResult(NamedResultCodec.encode(c));
             case Command.SetPriority c ->
@@ -397,6 +400,7 @@ public final class CommandCodec {
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
+                case REPORT_TRIAL -> SearchCodec.decode(record.getAt(), record.getReportTrial());
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
                 case NAMED_RESULT ->
                         NamedResultCodec.decode(record.getAt(), record.getNamedResult());

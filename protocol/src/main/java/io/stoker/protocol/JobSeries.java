@@ -3,6 +3,7 @@ package io.stoker.protocol;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobSpecBuilder;
 import io.stoker.model.PrivateVariables;
+import io.stoker.protocol.search.SearchCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,6 +41,9 @@ final class JobSeries {
             }
             if (message.hasReservation()) {
                 spec.reservation(Optional.of(message.getReservation()));
+            }
+            if (message.hasSearch()) {
+                spec.search(Optional.of(SearchCodec.decode(message.getSearch())));
             }
             if (message.hasSetupKey()) {
                 spec.setupKey(Optional.of(message.getSetupKey().getFilesList()));

@@ -282,6 +282,7 @@ final class RulesCodec {
             case AFTER -> DependencyKind.DEPENDENCY_KIND_AFTER;
             case AFTERANY -> DependencyKind.DEPENDENCY_KIND_AFTERANY;
             case AFTEROK -> DependencyKind.DEPENDENCY_KIND_AFTEROK;
+            case BEST -> DependencyKind.DEPENDENCY_KIND_BEST;
             case AFTERNOTOK -> DependencyKind.DEPENDENCY_KIND_AFTERNOTOK;
             case AFTERCORR -> DependencyKind.DEPENDENCY_KIND_AFTERCORR;
             case SINGLETON -> DependencyKind.DEPENDENCY_KIND_SINGLETON;
@@ -293,6 +294,7 @@ final class RulesCodec {
             case DEPENDENCY_KIND_AFTER -> DependencyRules.Kind.AFTER;
             case DEPENDENCY_KIND_AFTERANY -> DependencyRules.Kind.AFTERANY;
             case DEPENDENCY_KIND_AFTEROK -> DependencyRules.Kind.AFTEROK;
+            case DEPENDENCY_KIND_BEST -> DependencyRules.Kind.BEST;
             case DEPENDENCY_KIND_AFTERNOTOK -> DependencyRules.Kind.AFTERNOTOK;
             case DEPENDENCY_KIND_AFTERCORR -> DependencyRules.Kind.AFTERCORR;
             case DEPENDENCY_KIND_SINGLETON -> DependencyRules.Kind.SINGLETON;

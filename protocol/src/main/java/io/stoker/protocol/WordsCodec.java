@@ -26,6 +26,7 @@ import io.stoker.protocol.proto.Gpu;
 import io.stoker.protocol.proto.Node;
 import io.stoker.protocol.proto.Pair;
 import io.stoker.protocol.proto.Script;
+import io.stoker.protocol.search.SearchCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -73,6 +74,7 @@ public final class WordsCodec {
         spec.workingDirectory().ifPresent(message::setWorkingDirectory);
         spec.externalId().ifPresent(message::setExternalId);
         spec.reservation().ifPresent(message::setReservation);
+        spec.search().map(SearchCodec::encode).ifPresent(message::setSearch);
         spec.setupKey().ifPresent(files -> message.getSetupKeyBuilder().addAllFiles(files));
         RulesCodec.encode(spec, message);
         return message.build();

@@ -32,6 +32,7 @@ import io.stoker.model.capacity.NamedResources;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.generator.Draws;
+import io.stoker.model.search.SearchRules;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,6 +163,19 @@ abstract class RandomJobs extends RandomValues {
         }
         if (draws.happens(0.2)) {
             spec = spec.toBuilder().setupKey(Optional.of(list(3, () -> text(1, 9)))).build();
+        }
+        if (draws.happens(0.2)) {
+            spec =
+                    spec.toBuilder()
+                            .search(
+                                    Optional.of(
+                                            new SearchRules(
+                                                    "loss",
+                                                    draws.happens(0.5),
+                                                    draws.happens(0.5),
+                                                    draws.below(9),
+                                                    number())))
+                            .build();
         }
         if (draws.happens(0.5)) {
             spec = spec.withWorkingDirectory(text(0, 40));

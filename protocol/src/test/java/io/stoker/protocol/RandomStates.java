@@ -34,6 +34,8 @@ import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.reason.MoveCause;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.model.schedule.ScheduleImage;
+import io.stoker.model.search.AssumedTrial;
+import io.stoker.model.search.SearchProgress;
 import io.stoker.model.worker.Replacement;
 import io.stoker.model.worker.WorkerState;
 import java.util.List;
@@ -215,7 +217,19 @@ final class RandomStates extends RandomCluster {
                 whole(),
                 whole(),
                 number(),
-                gpuTime());
+                gpuTime(),
+                draws.happens(0.5)
+                        ? SearchProgress.NONE
+                        : new SearchProgress(
+                                list(
+                                        3,
+                                        () ->
+                                                new SearchProgress.Trial(
+                                                        whole(),
+                                                        AssumedTrial.report(
+                                                                number(), 1 + draws.below(3)),
+                                                        draws.happens(0.5))),
+                                draws.below(3) - 1));
     }
 
     private Promise promise() {

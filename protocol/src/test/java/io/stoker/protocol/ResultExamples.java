@@ -1,5 +1,6 @@
 package io.stoker.protocol;
 
+import io.stoker.model.ArrayRules;
 import io.stoker.model.InputRules;
 import io.stoker.model.InputRulesBuilder;
 import io.stoker.model.JobSpec;
@@ -9,12 +10,16 @@ import io.stoker.model.VersionName;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.NamedResultCommand;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.PartBuilder;
 import io.stoker.model.result.Place;
 import io.stoker.model.result.Provenance;
+import io.stoker.model.search.Rung;
+import io.stoker.model.search.SearchRules;
+import io.stoker.model.search.TrialReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +50,22 @@ final class ResultExamples {
     private ResultExamples() {}
 
     static void addCommands(long at, Map<String, Command> all) {
+        all.put(
+                "ReportTrial",
+                new ReportTrial(
+                        at,
+                        17,
+                        5,
+                        TrialReport.of(new Rung(1, 0.5)).plus(TrialReport.ofLast(0.25))));
+        all.put(
+                "SubmitJob.search",
+                new Command.SubmitJob(
+                        at,
+                        JobSpec.builder("tune")
+                                .array(Optional.of(ArrayRules.parse("0-8")))
+                                .search(Optional.of(new SearchRules("accuracy", true, true, 9, 7)))
+                                .build(),
+                        Optional.empty()));
         all.put("ReportFiles", new ResultCommand.ReportFiles(at, 17, 5, 1, List.of(PART)));
         all.put(
                 "SealParts",

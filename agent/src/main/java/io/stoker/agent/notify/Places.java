@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 /// @param log takes lines that explain to the job's owner what was wrong
 /// @param printed what it prints
 /// @param progressPattern how it prints its progress, empty for the usual ways
+/// @param searchMetric by which its sweep compares it; empty for none
 /// @param files access with its rights
 /// @param replaceableRank its `STOKER_RANK`, if its job has `retries.scope: worker`
 public record Places(
@@ -30,6 +31,7 @@ public record Places(
         Consumer<String> log,
         Path printed,
         String progressPattern,
+        String searchMetric,
         UserFiles files,
         Optional<Integer> replaceableRank) {
 

@@ -1,12 +1,15 @@
 package io.stoker.agent.notify;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.model.search.TrialReport;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -22,6 +25,9 @@ public final class ProgressBoard {
     static final int MOST_SCALARS = 64;
 
     private static final int LONGEST_NAME = 100;
+
+    /// An exit is repeated until the leader has it, so trials are kept beyond their end.
+    private static final int MAX_TRIALS = 4_096;
 
     /// What a worker said last.
     ///
@@ -45,6 +51,7 @@ public final class ProgressBoard {
     }
 
     private final Map<WorkerKey, Values> workers = new LinkedHashMap<>();
+    private final SequencedMap<WorkerKey, TrialReadings> trials = new LinkedHashMap<>();
     private final Set<WorkerKey> joined = new ConcurrentSkipListSet<>();
     private final Consumer<WorkerKey> onJoin;
 
@@ -77,11 +84,33 @@ public final class ProgressBoard {
             return;
         }
         Values values = workers.computeIfAbsent(key, _ -> new Values());
+        if (!trials.isEmpty() && trials.get(key) instanceof TrialReadings trial) {
+            trial.add(said, values.step, values.of);
+            values.fresh = true;
+        }
         if (values.scalars.size() < MOST_SCALARS || values.scalars.containsKey(said.name())) {
             values.scalars.put(said.name(), said);
             values.news.merge(said.name(), List.of(said), ProgressBoard::extremesAndNewest);
             values.fresh = true;
         }
+    }
+
+    /// The worker is a trial of a search by this metric.
+    synchronized void follow(WorkerKey key, String metric) {
+        trials.putIfAbsent(key, new TrialReadings(metric));
+        if (trials.size() > MAX_TRIALS) {
+            trials.keySet().stream()
+                    .filter(one -> !workers.containsKey(one))
+                    .findFirst()
+                    .ifPresent(trials::remove);
+        }
+    }
+
+    /// {@return what a worker has said of its search's metric; empty unless it is a trial}
+    ///
+    /// @param succeeded whether it has exited with 0, so that its newest value is its last
+    public synchronized Optional<TrialReport> trial(WorkerKey key, boolean succeeded) {
+        return Optional.ofNullable(trials.get(key)).map(one -> one.report(succeeded));
     }
 
     /// A spike between two heartbeats belongs in the curve.
@@ -109,6 +138,7 @@ public final class ProgressBoard {
     /// Drops the values of workers whose numbers the cluster hands out again.
     public synchronized void drop(Predicate<WorkerKey> foreign) {
         workers.keySet().removeIf(foreign);
+        trials.keySet().removeIf(foreign);
     }
 
     /// {@return what is new since the last call}

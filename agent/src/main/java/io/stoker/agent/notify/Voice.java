@@ -74,6 +74,9 @@ final class Voice {
         this.readTo = readTo;
         this.savedAt = savedAt;
         this.printed = new PrintedProgress(places.printed(), places.progressPattern());
+        if (!places.searchMetric().isEmpty()) {
+            progress.follow(key, places.searchMetric());
+        }
         if (places.replaceableRank().isPresent() && Files.exists(places.joined())) {
             progress.join(key);
         }

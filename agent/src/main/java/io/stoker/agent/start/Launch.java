@@ -14,6 +14,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.checkpoint.CheckpointInterval;
 import io.stoker.model.gang.WorkerRetries;
+import io.stoker.model.search.SearchRules;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -159,6 +160,7 @@ final class Launch {
                 silenceMillis,
                 sharedCheckpoints(),
                 job().logs().keepMillis(),
-                job().logs().progressPattern());
+                job().logs().progressPattern(),
+                job().search().map(SearchRules::metric).orElse(""));
     }
 }

@@ -130,6 +130,7 @@ public record Directories(
                 directory::explain,
                 directory.log(),
                 spec.progressPattern(),
+                spec.searchMetric(),
                 files,
                 directory.replaceableRank());
     }

@@ -81,6 +81,7 @@ public record WorkerDirectory(Path path) {
     ///   keeps what it saves
     /// @param keepMillis how long its files are kept, 0 for as long as the node keeps them
     /// @param progressPattern how it prints its progress, empty for the usual ways
+    /// @param searchMetric by which its sweep compares it; empty for none
     public record Spec(
             String bootId,
             long memoryMib,
@@ -90,7 +91,8 @@ public record WorkerDirectory(Path path) {
             long hangMillis,
             String checkpoints,
             long keepMillis,
-            String progressPattern) {}
+            String progressPattern,
+            String searchMetric) {}
 
     /// {@return the directory of a worker below `workers`}
     public static WorkerDirectory of(Path workers, WorkerKey key) {
@@ -281,6 +283,8 @@ public record WorkerDirectory(Path path) {
                         + spec.keepMillis()
                         + "\nprints "
                         + spec.progressPattern()
+                        + "\nsearch "
+                        + spec.searchMetric()
                         + "\n");
     }
 
@@ -300,7 +304,8 @@ public record WorkerDirectory(Path path) {
                 lines.size() < 6 ? 0 : Long.parseLong(lines.get(5).substring(6)),
                 lines.size() < 7 ? "" : lines.get(6).substring(6),
                 lines.size() < 8 ? 0 : Long.parseLong(lines.get(7).substring(6)),
-                lines.size() < 9 ? "" : lines.get(8).substring(7));
+                lines.size() < 9 ? "" : lines.get(8).substring(7),
+                lines.size() < 10 ? "" : lines.get(9).substring(7));
     }
 
     /// {@return when the agent made the directory}

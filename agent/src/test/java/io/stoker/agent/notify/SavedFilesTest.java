@@ -37,6 +37,7 @@ class SavedFilesTest {
                         _ -> {},
                         none,
                         "",
+                        "",
                         UserFiles.AGENT,
                         Optional.empty());
         var said = new Said.Checkpoint(1, "step-1", 7, 0, 0, 1);

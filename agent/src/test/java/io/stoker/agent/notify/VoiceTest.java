@@ -47,6 +47,7 @@ class VoiceTest {
                         log::add,
                         directory.resolve("stdout.log"),
                         "",
+                        "",
                         UserFiles.AGENT,
                         Optional.empty());
         voice = new Voice(WORKER, places, board, 0, 0);
@@ -310,6 +311,7 @@ class VoiceTest {
                         places.startedAt(),
                         log::add,
                         places.printed(),
+                        "",
                         "",
                         UserFiles.AGENT,
                         Optional.of(0));

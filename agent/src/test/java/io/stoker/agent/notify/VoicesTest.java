@@ -37,6 +37,7 @@ class VoicesTest {
                 log,
                 own.resolve("stdout.log"),
                 "",
+                "",
                 UserFiles.AGENT,
                 Optional.empty());
     }

@@ -38,7 +38,7 @@ class MembershipTest {
         Notifier.install(directory);
         gangs = new GangFile(directory);
         worker = WorkerDirectory.of(directory, FIRST);
-        worker.create(new WorkerDirectory.Spec("boot", 0, "", "", 0, 0, "", 0, ""));
+        worker.create(new WorkerDirectory.Spec("boot", 0, "", "", 0, 0, "", 0, "", ""));
         gangs.set(FIRST, TWO);
         gangs.know(FIRST, TWO);
         gangs.write(FIRST);

@@ -28,7 +28,7 @@ class SilenceWatchTest {
     private LiveWorker start(String... command) throws IOException {
         WorkerDirectory directory = WorkerDirectory.of(workers, KEY);
         WorkerDirectory.Spec spec =
-                new WorkerDirectory.Spec("boot", 0, "", "", 0, 10_000, "", 0, "");
+                new WorkerDirectory.Spec("boot", 0, "", "", 0, 10_000, "", 0, "", "");
         directory.create(spec);
         Files.writeString(directory.log(), "begins\n");
         Process started =

@@ -71,7 +71,7 @@ class WorkerPartsTest {
     @Test
     void givesAWorkerToOnlyOneOfAgentAndShim() throws Exception {
         WorkerDirectory worker = new WorkerDirectory(directory.resolve("1.1.0"));
-        worker.create(new WorkerDirectory.Spec("boot", 5, "USR1", "", 0, 0, "", 0, ""));
+        worker.create(new WorkerDirectory.Spec("boot", 5, "USR1", "", 0, 0, "", 0, "", ""));
         boolean first = worker.claim();
         Process shim =
                 new ProcessBuilder(
@@ -87,7 +87,7 @@ class WorkerPartsTest {
     @Test
     void takesAnExitCodeOnlyWhenAllOfItIsWritten() throws Exception {
         WorkerDirectory worker = new WorkerDirectory(directory.resolve("1.1.0"));
-        worker.create(new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, ""));
+        worker.create(new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, "", ""));
         Files.writeString(worker.path().resolve("exit"), "1");
         boolean half = worker.exitCode().isPresent();
         Files.writeString(worker.path().resolve("exit"), "13\n");
@@ -97,13 +97,13 @@ class WorkerPartsTest {
         assertThat(worker.exitCode()).contains(13);
         assertThat(worker.stopped()).contains(Cause.PREEMPTED);
         assertThat(worker.spec())
-                .contains(new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, ""));
+                .contains(new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, "", ""));
     }
 
     @Test
     void exitCodeZeroAfterAnEarlierAgentsStopIsNoSuccess() throws Exception {
         var worker = new WorkerDirectory(directory.resolve("1.1.0"));
-        var spec = new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, "");
+        var spec = new WorkerDirectory.Spec("boot", 5, "", "", 0, 0, "", 0, "", "");
         worker.create(spec);
         worker.stopped(Cause.NODE);
         worker.stopStage(new StopStage(AgentAction.Stage.TERM, 1));

@@ -47,7 +47,7 @@ class RetentionTest {
 
     private void worker(String name, long endedDaysAgo, long keepMillis) throws IOException {
         WorkerDirectory worker = new WorkerDirectory(workers.resolve(name));
-        worker.create(new WorkerDirectory.Spec("boot", 0, "", "", 0, 0, "", keepMillis, ""));
+        worker.create(new WorkerDirectory.Spec("boot", 0, "", "", 0, 0, "", keepMillis, "", ""));
         Files.write(worker.log(), new byte[1_000_000]);
         Files.setLastModifiedTime(worker.path(), FileTime.fromMillis(NOW - endedDaysAgo * DAY));
     }
@@ -78,7 +78,7 @@ class RetentionTest {
         worker("old", 15, 0);
         String work = workers.resolve("old/work").toString();
         new WorkerDirectory(workers.resolve("next"))
-                .create(new WorkerDirectory.Spec("boot", 0, "", work, 0, 0, "", 0, ""));
+                .create(new WorkerDirectory.Spec("boot", 0, "", work, 0, 0, "", 0, "", ""));
 
         new Retention(workers, LogSpace.DEFAULT).prune(NOW, "next"::equals, DISK);
 

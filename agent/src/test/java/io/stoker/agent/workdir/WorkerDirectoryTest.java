@@ -17,7 +17,7 @@ class WorkerDirectoryTest {
 
     @Test
     void keepsAPathWithACarriageReturn() throws IOException {
-        var spec = new WorkerDirectory.Spec("boot", 1, "", "/a\rb", 0, 0, "", 0, "");
+        var spec = new WorkerDirectory.Spec("boot", 1, "", "/a\rb", 0, 0, "", 0, "", "");
         new WorkerDirectory(folder).create(spec);
 
         assertThat(new WorkerDirectory(folder).spec()).contains(spec);

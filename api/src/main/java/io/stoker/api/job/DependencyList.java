@@ -14,7 +14,15 @@ public record DependencyList(
         @Doc("whether one condition is enough") @Nullable Boolean any, List<Condition> on) {
 
     public record Condition(
-            @Values({"after", "afterany", "afterok", "afternotok", "aftercorr", "singleton"})
+            @Values({
+                        "after",
+                        "afterany",
+                        "afterok",
+                        "afternotok",
+                        "aftercorr",
+                        "best",
+                        "singleton"
+                    })
                     String kind,
             @Doc("a number or a `task_id`") @AnyOf({String.class, Long.class}) @Nullable Object job,
             @Quantity @Nullable Object delay) {}

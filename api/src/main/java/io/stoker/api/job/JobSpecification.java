@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.stoker.api.array.Search;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
@@ -65,12 +66,14 @@ public record JobSpecification(
         @Doc("null for other users") @Nullable String setup,
         @Doc("null where `setup` is not cached, and for other users")
                 @Nullable List<String> setupKey,
-        @Doc("empty for other users") Map<String, List<String>> matrix,
+        @Doc("lists, or ranges such as `{log: [LOW, HIGH]}`; empty for other users")
+                Map<String, Object> matrix,
         @Doc("the names of further variables, whose values no route shows; empty for other users")
                 List<String> privateEnv,
         @Doc("the versions of named results that it reads, by their keys")
                 Map<String, String> namedInputs,
-        @Doc("the name under which its result is saved") @Nullable String result) {
+        @Doc("the name under which its result is saved") @Nullable String result,
+        @Nullable Search search) {
 
     public record WholeNodes(boolean gpus, long memoryPerCpuMib, long memoryPerGpuMib) {}
 
@@ -145,7 +148,8 @@ public record JobSpecification(
             long powerWatts,
             @Doc("holds in addition to the job's") @Nullable String nodeSelector,
             @Doc("named resources") Map<String, Long> requests,
-            @Doc("null where the job's roles differ only in their needs") @Nullable RoleProgram program) {}
+            @Doc("null where the job's roles differ only in their needs")
+                    @Nullable RoleProgram program) {}
 
     /// What is null or empty is as in the job.
     public record RoleProgram(

@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.stoker.api.array.BestTask;
 import io.stoker.api.cost.JobCost;
 import io.stoker.api.history.GpuUse;
 import io.stoker.api.result.ResultStatus;
@@ -98,7 +99,10 @@ public record JobStatus(
             int cancelled,
             int timedOut,
             int deadlineMissed,
-            int rejected) {}
+            int rejected,
+            @Doc("weak trials that `search` has stopped; they do not count as cancelled")
+                    int stopped,
+            @Doc("so far") @Nullable BestTask best) {}
 
     public record Worker(
             int rank,
@@ -116,7 +120,10 @@ public record JobStatus(
             String message,
             @Doc("under `retries.scope: worker`; unique in the attempt, while `rank` is reused")
                     @Omitted
-                    @Nullable Integer memberNumber, @Doc("in a job with roles") @Omitted @Nullable String role) {} public record Attempt(
+                    @Nullable Integer memberNumber,
+            @Doc("in a job with roles") @Omitted @Nullable String role) {}
+
+    public record Attempt(
             int number,
             long epoch,
             @Timestamp @Nullable String placedAt,

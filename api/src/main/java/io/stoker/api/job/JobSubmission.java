@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.stoker.api.array.Search;
 import io.stoker.api.schema.AnyOf;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Quantity;
@@ -115,8 +116,9 @@ public record JobSubmission(
                         "caches `setup` until its text, `env` or one of these files, folders or patterns changes")
                 @Nullable List<String> setupKey,
         @Doc(
-                        "lists of values by variable; the job becomes an array with a task for each combination")
-                @Nullable Map<String, Object> matrix) {
+                        "by variable, a list of values, `{range: [LOW, HIGH]}` or `{log: [LOW, HIGH]}`; the job becomes an array with a task for each combination, or for each of `search.trials`")
+                @Nullable Map<String, Object> matrix,
+        @Nullable Search search) {
 
     public record WholeNodes(
             @Nullable Boolean gpus,

@@ -18,6 +18,6 @@ public record WorkflowSubmission(
         @Doc(
                         "job files by name, or a list of job files. Each may have `needs`: names of "
                                 + "jobs that must succeed first, or a map from names to `after`, `afterany`, "
-                                + "`afterok`, `afternotok` or `aftercorr`")
+                                + "`afterok`, `afternotok`, `aftercorr` or `best`")
                 @AnyOf({Map.class, Map[].class})
                 Object jobs) {}

@@ -477,6 +477,9 @@ public final class ScriptDraw {
         if (seed % 8 == 5) {
             steps.addAll(new ResultDraw(draw).steps(seed));
         }
+        if (seed % 9 == 2) {
+            steps.addAll(new SearchDraw(draw).steps());
+        }
     }
 
     private void reservedLabels() {

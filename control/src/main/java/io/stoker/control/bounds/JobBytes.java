@@ -35,18 +35,27 @@ public final class JobBytes {
         long entries =
                 job.dependencies().conditions().size()
                         + job.roles().size()
+                        // A trial has a few rungs.
+                        + (job.search().isPresent()
+                                ? 4L * job.array().map(ArrayRules::count).orElse(0)
+                                : 0)
                         + job.inputs().size()
                         + job.results().inputs().named().size() * 8L
                         + job.array().map(array -> array.ranges().size()).orElse(0);
         long programs = 0;
         for (Role.Program program : job.programs()) {
-            programs += ENTRY + program.run().map(JobBytes::of).orElse(0L) + program.image().length() + of(program.ports());
+            programs +=
+                    ENTRY
+                            + program.run().map(JobBytes::of).orElse(0L)
+                            + program.image().length()
+                            + of(program.ports());
         }
         for (FailureRules.Rule rule : job.failures().rules()) {
             entries += 1 + rule.exitCodes().size();
         }
         return JOB
-                + of(job.workload()) + programs
+                + of(job.workload())
+                + programs
                 + of(job.environment())
                 + of(job.privateVariables().encrypted())
                 + of(job.labels())

@@ -12,17 +12,24 @@ import io.stoker.model.Cause;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.event.Event;
+import io.stoker.model.event.TrialReported;
 import io.stoker.model.reason.CancelSource;
+import io.stoker.model.search.SearchProgress;
+import io.stoker.model.search.SearchRules;
+import io.stoker.model.search.TrialReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decisions about arrays. An array behaves as that many jobs of one wish that were submitted one
@@ -31,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// A task has no record until something tells it apart: its placement, or somebody who cancels,
 /// holds or changes it alone. Then [Event.TaskDiverged] goes ahead of what happens to it.
 public final class ArrayDecisions {
+
+    private static final String NO_BEST =
+            "no task has completed with a finite value of search.metric; `stoker tasks` shows what they report";
 
     private ArrayDecisions() {}
 
@@ -60,10 +70,15 @@ public final class ArrayDecisions {
                 decision.refused());
     }
 
-    /// {@return the refusal of conditions by index on what has no such indices}
+    /// {@return the refusal of conditions on what has no such indices, or no best task}
     static Optional<Rejection> mismatch(
             ClusterState state, Optional<ArrayRules> own, DependencyRules rules) {
         for (Condition condition : distinct(rules)) {
+            if (condition.kind() == Kind.BEST
+                    && find(state, condition.jobId()) instanceof Job sweep
+                    && refusesBest(sweep).isPresent()) {
+                return refusesBest(sweep);
+            }
             if (condition.kind() != Kind.AFTERCORR) {
                 continue;
             }
@@ -203,7 +218,11 @@ public final class ArrayDecisions {
                         && array.tasks() != null
                         && array.tasks().allEnded()
                         && !array.state().terminal()) {
-                    ends.put(array.id(), outcome(array, array.tasks()));
+                    ends.put(
+                            array.id(),
+                            SearchRules.compares(array.spec().search())
+                                    ? searchOutcome(state, array, array.tasks())
+                                    : outcome(array, array.tasks()));
                 }
             }
         }
@@ -299,5 +318,95 @@ public final class ArrayDecisions {
                     number,
                     tasks.waits(place) ? new Event.TaskDiverged(number, array.id(), true) : change);
         }
+    }
+
+    /// Records what is new in a trial's report, and stops the trials that are weak at its new
+    /// rungs.
+    static Decision report(ClusterState state, ReportTrial c) {
+        if (!(state.jobs().get(c.jobId()) instanceof Job task)
+                || !(task.liveAttempt() instanceof Attempt live)
+                || live.epoch() != c.epoch()
+                || !(task.array() instanceof Job array)
+                || !(array.tasks() instanceof ArrayProgress tasks)
+                || !SearchRules.compares(array.spec().search())) {
+            return Decision.nothing("job %d is no running trial".formatted(c.jobId()));
+        }
+        SearchRules rules = array.spec().search().orElseThrow();
+        int place = ArrayTask.placeOf(array.id(), task.id());
+        TrialReport before = tasks.search().reportOf(place);
+        if (before.plus(c.report()).equals(before)) {
+            return Decision.nothing("job %d has reported that".formatted(c.jobId()));
+        }
+        SearchProgress next = tasks.search().withReport(place, c.report());
+        var events = new ArrayList<Event>(List.of(new TrialReported(task.id(), c.report())));
+        next.reportOf(place).rungs().stream()
+                .skip(before.rungs().size())
+                .filter(_ -> rules.stops())
+                .flatMap(rung -> next.weakAt(rules, rung.number()).stream())
+                .flatMap(weak ->
+                        Stream.ofNullable(state.jobs().get(ArrayTask.numberOf(array.id(), weak))))
+                .filter(weak -> !weak.state().terminal())
+                .forEach(weak ->
+                        events.addAll(
+                                JobDecisions.end(
+                                                state,
+                                                weak,
+                                                JobState.CANCELLED,
+                                                Cause.CANCELLED,
+                                                CancelSource.SEARCH,
+                                                "stopped by search: not in the best third")
+                                        .events()));
+        return Decision.done(events, task.id());
+    }
+
+    /// {@return the refusal of the condition `best` on a job that will have no best task}
+    static Optional<Rejection> refusesBest(JobSpec other, String name) {
+        return other.array().isPresent() && SearchRules.compares(other.search())
+                ? Optional.empty()
+                : Optional.of(
+                        new Rejection.UpdateRefused(
+                                "best: expected a sweep with search.metric, found %s, which is none; add that key to it, or use afterok"
+                                        .formatted(name)));
+    }
+
+    private static Optional<Rejection> refusesBest(Job other) {
+        return refusesBest(other.spec(), "job " + other.id())
+                .or(() ->
+                        Optional.of(other)
+                                .filter(_ ->
+                                        other.state() == JobState.COMPLETED
+                                                && other.tasks() != null
+                                                && other.tasks().bestTask().isEmpty())
+                                .map(_ ->
+                                        new Rejection.WrongState(
+                                                other.id(), other.state(), NO_BEST)));
+    }
+
+    /// A search that has a best task has succeeded, whatever became of the others. One without
+    /// fails if that task is needed.
+    private static Event.JobFinished searchOutcome(
+            ClusterState state, Job array, ArrayProgress tasks) {
+        int completed = tasks.endedIn(JobState.COMPLETED);
+
+        if (tasks.bestTask().isPresent()) {
+            int failed = tasks.size() - completed - tasks.endedIn(JobState.CANCELLED);
+            String message =
+                    failed == 0 ? "" : "%d of %d tasks failed".formatted(failed, tasks.size());
+            return new Event.JobFinished(array.id(), JobState.COMPLETED, Cause.SUCCESS, 0, message);
+        }
+        if (!tasks.allDone()) {
+            return outcome(array, tasks);
+        }
+        boolean needed =
+                !array.spec().results().name().isEmpty()
+                        || state.waits().waitersOf(array.id()).stream()
+                                .flatMap(id -> Stream.ofNullable(state.jobs().get(id)))
+                                .flatMap(waiter ->
+                                        waiter.spec().dependencies().conditions().stream())
+                                .anyMatch(one ->
+                                        one.kind() == Kind.BEST && one.jobId() == array.id());
+        return needed || completed == 0
+                ? new Event.JobFinished(array.id(), JobState.FAILED, Cause.USER_ERROR, 1, NO_BEST)
+                : new Event.JobFinished(array.id(), JobState.COMPLETED, Cause.SUCCESS, 0, NO_BEST);
     }
 }

@@ -17,6 +17,7 @@ import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RecoveryCommand;
 import io.stoker.model.command.Rejection;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.command.RightSizeCommand;
 import io.stoker.model.command.SecretCommand;
@@ -58,6 +59,7 @@ public final class Decider {
             case PodCommand c -> PodDecisions.decide(state, c);
             case UserCommand c -> UserDecisions.decide(state, c);
             case SecretCommand c -> UserDecisions.decide(state, c);
+            case ReportTrial c -> ArrayDecisions.report(state, c);
             case ResultCommand c -> ResultDecisions.decide(state, c);
             case NamedResultCommand c -> NamedResultDecisions.decide(state, c);
             case Command.ScaleJob c -> ScaleDecisions.scale(state, c);

@@ -262,7 +262,7 @@ public final class DependencyDecisions {
                     other != null && job.array() != null && other.tasks() != null
                             ? other.tasks().succeeded(placeIn(other.tasks(), job))
                             : endedWell(other);
-            case AFTEROK -> endedWell(other);
+            case AFTEROK, BEST -> endedWell(other);
             case AFTERNOTOK -> other != null && other.over() && other.state() != JobState.COMPLETED;
             case SINGLETON -> false;
         };

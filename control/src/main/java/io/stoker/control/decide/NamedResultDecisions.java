@@ -3,6 +3,7 @@ package io.stoker.control.decide;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.ResultEvolver;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -11,6 +12,7 @@ import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.NamedResultChanged;
+import io.stoker.model.result.JobResult;
 import io.stoker.model.result.NamedInputs;
 import io.stoker.model.result.NamedResult;
 import io.stoker.model.result.Place;
@@ -134,13 +136,23 @@ final class NamedResultDecisions {
         if (!(state.jobs().get(jobId) instanceof Job job)
                 || job.spec().results().name().isEmpty()
                 || job.state() != JobState.COMPLETED
-                || job.spec().array().isPresent()) {
+                || job.spec().task().isPresent()) {
             return Optional.empty();
         }
-        JobSpec spec = job.spec();
-        Provenance from =
-                Provenance.ofRun(
-                        jobId, spec, ResultEvolver.resultOf(state, job).current().number());
+        // A sweep saves its best task, whose result may have outlived its job.
+        long source = job.tasks() == null ? jobId : job.tasks().bestTask().orElse(0);
+        if (source == 0) {
+            return Optional.empty();
+        }
+        JobSpec spec =
+                source == jobId
+                        ? job.spec()
+                        : ArrayTask.specOf(job.spec(), jobId, ArrayTask.placeOf(jobId, source));
+        int run =
+                state.results().get(source) instanceof JobResult result
+                        ? result.current().number()
+                        : 1;
+        Provenance from = Provenance.ofRun(source, spec, run);
         return Optional.of(
                 new NamedResultChanged(
                         resultOf(state, new VersionName(spec.user(), spec.results().name(), 0))

@@ -20,6 +20,7 @@ import io.stoker.model.feature.RefusedNodes;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.reason.CancelSource;
 import io.stoker.scheduler.rule.Run;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -186,7 +187,10 @@ final class UpdateDecisions {
                         .flatMap(id -> Stream.ofNullable(state.jobs().get(id)))
                         .filter(one -> one.tasks() == null && one.state().terminal())
                         .filter(one ->
-                                !c.failedOnly() || one == job || one.state() != JobState.COMPLETED)
+                                !c.failedOnly()
+                                        || one == job
+                                        || one.state() != JobState.COMPLETED
+                                                && one.cancelSource() != CancelSource.SEARCH)
                         .toList();
         if (ended.isEmpty() && c.failedOnly() && job.state().terminal()) {
             return Decision.refused(

@@ -174,6 +174,9 @@ final class WorkflowDecisions {
     }
 
     private static Optional<Rejection> mismatch(JobSpec job, JobSpec other, Workflow.Need need) {
+        if (need.kind() == Kind.BEST) {
+            return ArrayDecisions.refusesBest(other, other.name());
+        }
         if (need.kind() != Kind.AFTERCORR) {
             return Optional.empty();
         }

@@ -13,6 +13,7 @@ import io.stoker.model.command.Rejection;
 import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.WorkflowEvent;
+import io.stoker.model.reason.CancelSource;
 import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.model.workflow.WorkflowRun.Outcome;
 import io.stoker.model.workflow.WorkflowRun.Step;
@@ -42,13 +43,13 @@ final class WorkflowReruns {
                 continue;
             }
             again.set(place);
-            Optional<Rejection> refusal =
-                    refuses(state, step, !unsuccessful && isWhole(step, again));
+            boolean whole = unsuccessful ? hasFoundNothing(state, step) : isWhole(step, again);
+            Optional<Rejection> refusal = refuses(state, step, whole);
             if (refusal.isPresent()) {
                 return Decision.refused(new Rejection.WorkflowRefused(step.name(), refusal.get()));
             }
             if (unsuccessful && state.jobs().get(step.jobId()) instanceof Job job) {
-                events.addAll(reopened(state, run, job, false, c.choice(), c.by()));
+                events.addAll(reopened(state, run, job, whole, c.choice(), c.by()));
             }
         }
         return events.isEmpty()
@@ -57,6 +58,13 @@ final class WorkflowReruns {
                                 "workflow %s has no failed or cancelled step; requeue one of its jobs, or submit its file again"
                                         .formatted(WorkflowRun.text(run.id()))))
                 : Decision.done(events, run.id());
+    }
+
+    /// A search can fail without a failed task, and then begins anew.
+    private static boolean hasFoundNothing(ClusterState state, Step step) {
+        return state.jobs().get(step.jobId()) instanceof Job job
+                && job.tasks() != null
+                && job.tasks().allDone();
     }
 
     /// {@return why a skipped step would be skipped again}
@@ -94,7 +102,7 @@ final class WorkflowReruns {
             ClusterState state, Job array, int place, boolean whole) {
         long id = ArrayTask.numberOf(array.id(), place);
         return state.jobs().get(id) == null
-                && (Objects.requireNonNull(array.tasks()).succeeded(place)
+                && (Objects.requireNonNull(array.tasks()).isDone(place)
                         ? whole
                         : state.results().containsKey(id));
     }
@@ -121,7 +129,10 @@ final class WorkflowReruns {
                                 Stream.of(job),
                                 tasks(state, job)
                                         .filter(task ->
-                                                whole || task.state() != JobState.COMPLETED))
+                                                whole
+                                                        || task.state() != JobState.COMPLETED
+                                                                && task.cancelSource()
+                                                                        != CancelSource.SEARCH))
                         .toList()) {
             events.addAll(UpdateDecisions.reopened(state, one, by));
             if (one.tasks() == null) {

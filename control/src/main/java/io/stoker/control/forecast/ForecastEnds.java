@@ -2,10 +2,18 @@ package io.stoker.control.forecast;
 
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.Job;
+import io.stoker.model.command.Command;
+import io.stoker.model.command.ReportTrial;
+import io.stoker.model.search.AssumedTrial;
+import io.stoker.model.search.SearchRules;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 
 /// When the gangs of a forecast end.
 final class ForecastEnds {
@@ -13,6 +21,9 @@ final class ForecastEnds {
     private final RunTimeDraws runTimes;
     private final PriorityQueue<End> ends = new PriorityQueue<>();
     private final Map<Long, End> endOf = new LinkedHashMap<>();
+
+    /// When trials of searches report, by time.
+    private final TreeMap<Long, List<Command>> reports = new TreeMap<>();
 
     /// The end of one gang.
     ///
@@ -29,15 +40,26 @@ final class ForecastEnds {
         this.runTimes = runTimes;
     }
 
-    /// {@return when the next gang ends, the highest number for never}
+    /// {@return when the next gang ends or reports, the highest number for never}
     long nextAt() {
+        return reports.isEmpty() ? nextEndAt() : Math.min(reports.firstKey(), nextEndAt());
+    }
+
+    /// Hands over what trials have reported by now.
+    void report(long now, Collection<Command> proposals) {
+        while (!reports.isEmpty() && reports.firstKey() <= now) {
+            proposals.addAll(reports.pollFirstEntry().getValue());
+        }
+    }
+
+    private long nextEndAt() {
         End next = ends.peek();
         return next == null ? Long.MAX_VALUE : next.at();
     }
 
     /// {@return the next gang that has ended by now, if there is one}
     Optional<End> due(long now) {
-        while (nextAt() <= now) {
+        while (nextEndAt() <= now) {
             End next = ends.remove();
             // Another end was set for a gang that was resized since.
             if (endOf.remove(next.epoch(), next)) {
@@ -59,6 +81,22 @@ final class ForecastEnds {
             long restart = job.spec().checkpoint().startMillis(job.keptMillis());
             long restartsUntil = Math.max(now, attempt.startedAt() + restart);
             ends(job, attempt, restartsUntil, runMillis - worked, job.spec().workers());
+            if (SearchRules.compares(job.spec().search())) {
+                for (int number = 1; number < AssumedTrial.REPORTS; number++) {
+                    long at =
+                            restartsUntil
+                                    + Math.max(
+                                            0,
+                                            AssumedTrial.millisUntil(number, runMillis) - worked);
+                    reports.computeIfAbsent(at, _ -> new ArrayList<>())
+                            .add(
+                                    new ReportTrial(
+                                            at,
+                                            job.id(),
+                                            attempt.epoch(),
+                                            AssumedTrial.report(job.id(), number)));
+                }
+            }
         }
     }
 

@@ -18,8 +18,11 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.RecoveryCommand.ReportWorkerJoined;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.event.Event;
 import io.stoker.model.node.NodeState;
+import io.stoker.model.search.AssumedTrial;
+import io.stoker.model.search.SearchRules;
 import io.stoker.model.worker.Order;
 import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayDeque;
@@ -220,6 +223,7 @@ public final class ForecastRun {
             watcher.passes(now, at);
             now = at;
         }
+        ends.report(now, proposals);
         for (var end = ends.due(now); end.isPresent(); end = ends.due(now)) {
             end(end.get());
         }
@@ -242,6 +246,14 @@ public final class ForecastRun {
         Job job = brain.state().jobs().get(end.jobId());
         Attempt attempt = job == null ? null : job.attemptOf(end.epoch());
         if (attempt != null && (attempt.live() || slowStops.remove(end.epoch()))) {
+            if (job != null && SearchRules.compares(job.spec().search())) {
+                proposals.add(
+                        new ReportTrial(
+                                now,
+                                job.id(),
+                                end.epoch(),
+                                AssumedTrial.report(job.id(), AssumedTrial.REPORTS)));
+            }
             for (Worker worker : attempt.workers()) {
                 if (!worker.exited()) {
                     exited(end.jobId(), end.epoch(), worker.rank());

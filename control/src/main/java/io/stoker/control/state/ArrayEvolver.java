@@ -7,7 +7,15 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.event.Event;
+import io.stoker.model.feature.Matrix;
+import io.stoker.model.reason.CancelSource;
+import io.stoker.model.result.InputResults;
+import io.stoker.model.search.SearchRules;
+import io.stoker.model.search.TrialReport;
+import java.util.ArrayList;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Applies to arrays what events say about them and their tasks.
@@ -158,6 +166,7 @@ public final class ArrayEvolver {
     static void finished(ClusterState state, Job job, long at) {
         if (job.array != null) {
             tasksOf(job).ended(ArrayTask.placeOf(job.array.id, job.id), job.state);
+            job.spec.search().ifPresent(rules -> trialEnded(job, rules));
             if (job.firstStartedAt == 0) {
                 begun(job, at);
             }
@@ -174,12 +183,80 @@ public final class ArrayEvolver {
     static void reopened(Job job) {
         if (job.array != null) {
             ArrayProgress tasks = tasksOf(job);
-            tasks.reopened(ArrayTask.placeOf(job.array.id, job.id), job.state);
+            int place = ArrayTask.placeOf(job.array.id, job.id);
+            tasks.reopened(place, job.state);
+            job.spec
+                    .search()
+                    .ifPresent(rules ->
+                            tasks.search = tasks.search.without(rules, place, tasks::succeeded));
             if (job.firstStartedAt == 0) {
                 tasks.begun--;
                 tasks.allBegunAt = 0;
             }
         }
+    }
+
+    static void reported(Job task, TrialReport report) {
+        ArrayProgress tasks = tasksOf(task);
+        tasks.search = tasks.search.withReport(ArrayTask.placeOf(tasks.arrayId, task.id), report);
+    }
+
+    private static void trialEnded(Job task, SearchRules rules) {
+        ArrayProgress tasks = tasksOf(task);
+        int place = ArrayTask.placeOf(tasks.arrayId, task.id);
+        if (task.state == JobState.COMPLETED) {
+            tasks.search = tasks.search.withCompleted(rules, place);
+        } else if (task.cancelSource == CancelSource.SEARCH) {
+            tasks.search = tasks.search.withStopped(place);
+        } else {
+            tasks.search = tasks.search.without(rules, place, tasks::succeeded);
+        }
+    }
+
+    /// {@return the job number of the best task of a sweep that has completed}
+    public static OptionalLong bestTask(ClusterState state, long sweepId) {
+        return state.jobs.get(sweepId) instanceof Job sweep
+                        && sweep.state == JobState.COMPLETED
+                        && sweep.tasks != null
+                ? sweep.tasks.bestTask()
+                : OptionalLong.empty();
+    }
+
+    /// {@return the job with the result and the values of the best task of each sweep that it no
+    /// longer waits for}
+    ///
+    /// @param before its conditions before some were struck off
+    static JobSpec withBestTasks(ClusterState state, DependencyRules before, JobSpec waiter) {
+        JobSpec job = waiter;
+        for (DependencyRules.Condition one : before.conditions()) {
+            if (one.kind() == DependencyRules.Kind.BEST
+                    && !waiter.dependencies().conditions().contains(one)
+                    && state.jobs.get(one.jobId()) instanceof Job sweep
+                    && sweep.over()
+                    && bestTask(state, sweep.id).isPresent()) {
+                job = withBestTask(job, sweep, bestTask(state, sweep.id).getAsLong());
+            }
+        }
+        return job;
+    }
+
+    private static JobSpec withBestTask(JobSpec job, Job sweep, long best) {
+        var variables = new TreeMap<>(job.environment());
+        int index = sweep.spec.array().orElseThrow().indexAt(ArrayTask.placeOf(sweep.id, best));
+        Matrix.of(sweep.spec)
+                .filter(_ -> InputResults.mayRead(job.user(), sweep.spec.user()))
+                .ifPresent(matrix ->
+                        matrix.values(index)
+                                .forEach(
+                                        (name, value) -> variables.put(Matrix.BEST + name, value)));
+        var inputs = new ArrayList<>(job.inputs());
+        // A workflow's step that runs again has the earlier best task in the sweep's place.
+        long last =
+                inputs.contains(sweep.id)
+                        ? sweep.id
+                        : sweep.id + sweep.spec.array().orElseThrow().count();
+        inputs.replaceAll(id -> id >= sweep.id && id <= last ? best : id);
+        return job.withEnvironment(variables).withInputs(inputs);
     }
 
     private static ArrayProgress tasksOf(Job task) {

@@ -6,12 +6,14 @@ import io.stoker.model.JobState;
 import io.stoker.model.array.ArrayImage;
 import io.stoker.model.array.Places;
 import io.stoker.model.capacity.GpuTime;
+import io.stoker.model.search.SearchProgress;
 import io.stoker.scheduler.job.WaitingTasks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
@@ -47,6 +49,8 @@ public final class ArrayProgress implements WaitingTasks {
     long allBegunAt;
     GpuTime account = GpuTime.ZERO;
 
+    SearchProgress search = SearchProgress.NONE;
+
     ArrayProgress(ArrayRules rules, long arrayId) {
         this.rules = rules;
         this.arrayId = arrayId;
@@ -72,6 +76,7 @@ public final class ArrayProgress implements WaitingTasks {
         this.begun = image.begun();
         this.allBegunAt = image.allBegunAt();
         this.account = image.account();
+        this.search = image.search();
     }
 
     /// {@return tasks of the array}
@@ -101,6 +106,15 @@ public final class ArrayProgress implements WaitingTasks {
 
     public boolean succeeded(int place) {
         return place >= 0 && succeeded.get(place);
+    }
+
+    /// {@return whether a task has ended as it should: with success, or stopped by the search}
+    public boolean isDone(int place) {
+        return succeeded(place) || search.isStopped(place);
+    }
+
+    public boolean allDone() {
+        return endedIn(JobState.COMPLETED) + search.stoppedCount() == size;
     }
 
     public boolean hasEnded(int place) {
@@ -165,8 +179,11 @@ public final class ArrayProgress implements WaitingTasks {
     void reopenRest(IntFunction<Optional<JobState>> recorded) {
         Arrays.fill(ends, 0);
         for (int place = 0; place < size; place++) {
-            if (recorded.apply(place).orElse(succeeded(place) ? JobState.COMPLETED : null)
-                    instanceof JobState state) {
+            JobState known =
+                    succeeded(place)
+                            ? JobState.COMPLETED
+                            : search.isStopped(place) ? JobState.CANCELLED : null;
+            if (recorded.apply(place).orElse(known) instanceof JobState state) {
                 ended.set(place);
                 ends[state.ordinal()]++;
             }
@@ -202,7 +219,8 @@ public final class ArrayProgress implements WaitingTasks {
                 running,
                 begun,
                 allBegunAt,
-                account);
+                account,
+                search);
     }
 
     public ArrayRules rules() {
@@ -219,5 +237,17 @@ public final class ArrayProgress implements WaitingTasks {
 
     public long allBegunAt() {
         return allBegunAt;
+    }
+
+    public SearchProgress search() {
+        return search;
+    }
+
+    /// {@return the job number of the best task so far; empty unless one has completed with a
+    /// finite value of `search.metric`}
+    public OptionalLong bestTask() {
+        return search.best() < 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(ArrayTask.numberOf(arrayId, search.best()));
     }
 }

@@ -15,6 +15,7 @@ import io.stoker.model.event.FailingNodesChanged;
 import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.ReplacementEvent;
+import io.stoker.model.event.TrialReported;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.feature.IdleRule;
 import io.stoker.model.feature.OperatorSetting;
@@ -92,6 +93,7 @@ final class JobEvolver {
                 CheckpointEvolver.discarded(state, job);
                 ResultEvolver.restarted(state, job);
             }
+            case TrialReported e -> ArrayEvolver.reported(job, e.report());
             case InputAwaited e -> ResultEvolver.awaited(state, job, e.input());
             case Event.CheckpointMissed e -> CheckpointEvolver.missed(job, at, e);
             case Event.StragglerFound _, Event.RecoveryChosen _ -> {} // The job's history shows it.

@@ -137,6 +137,14 @@ public final class ResultEvolver {
     /// {@return the job with other dependencies} Its inputs are the jobs that satisfy them.
     static JobSpec withDependencies(
             ClusterState state, JobSpec job, Event.DependenciesChanged change) {
+        JobSpec next = withInputsOf(state, job, change);
+        return change.by().isEmpty() && job.dependencies().has(DependencyRules.Kind.BEST)
+                ? ArrayEvolver.withBestTasks(state, job.dependencies(), next)
+                : next;
+    }
+
+    private static JobSpec withInputsOf(
+            ClusterState state, JobSpec job, Event.DependenciesChanged change) {
         JobSpec next = job.withDependencies(change.dependencies());
         if (!keepsResults(state, job) || InputRules.of(job).none()) {
             return next;

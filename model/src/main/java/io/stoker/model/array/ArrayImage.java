@@ -1,7 +1,9 @@
 package io.stoker.model.array;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.JobState;
 import io.stoker.model.capacity.GpuTime;
+import io.stoker.model.search.SearchProgress;
 import java.util.List;
 
 /// How far an array is, as it stood when the image was taken. Tasks that wait with nothing to tell
@@ -15,6 +17,8 @@ import java.util.List;
 /// @param begun tasks that have started once, or ended before
 /// @param allBegunAt when the last of them had, epoch milliseconds; 0 before
 /// @param account GPU time of all tasks
+/// @param search what it knows of its trials, if it has `search`
+@RecordBuilder
 public record ArrayImage(
         Places left,
         Places ended,
@@ -23,7 +27,8 @@ public record ArrayImage(
         int running,
         int begun,
         long allBegunAt,
-        GpuTime account) {
+        GpuTime account,
+        SearchProgress search) {
     public ArrayImage {
         ends = List.copyOf(ends);
         if (ends.size() != JobState.values().length) {
@@ -43,5 +48,10 @@ public record ArrayImage(
     /// @param count tasks of the array
     public int pending(int count) {
         return count - running - ended.size();
+    }
+
+    /// {@return the same without the values that its trials have reported}
+    public ArrayImage withoutValues() {
+        return ArrayImageBuilder.builder(this).search(search.withoutValues()).build();
     }
 }

@@ -65,6 +65,7 @@ public sealed interface Command
                 SecretCommand,
                 ResultCommand,
                 NamedResultCommand,
+                ReportTrial,
                 WorkflowCommand,
                 PriceCommand,
                 RightSizeCommand,

@@ -1,5 +1,6 @@
 package io.stoker.model.command;
 
+import io.stoker.model.DependencyRules;
 import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.checkpoint.ResumeChoice;
@@ -45,6 +46,9 @@ public final class RequiredFeature {
                     c.successor().isEmpty()
                             ? ClusterFeature.BASE
                             : ClusterFeature.KEYS_END_WITH_TOKENS;
+            case ReportTrial _ -> ClusterFeature.SEARCHES;
+            case Command.SetDependencies c when c.dependencies().has(DependencyRules.Kind.BEST) ->
+                    ClusterFeature.SEARCHES;
             case Command.AskCheckpoint c ->
                     c.why() == SaveReason.PRECAUTION
                             ? ClusterFeature.INTERRUPTED_EXITS
@@ -190,6 +194,9 @@ public final class RequiredFeature {
             }
             if (InputRules.of(job).none() || job.results().usesNames()) {
                 return ClusterFeature.SEALED_RESULTS;
+            }
+            if (job.search().isPresent() || job.dependencies().has(DependencyRules.Kind.BEST)) {
+                return ClusterFeature.SEARCHES;
             }
             if (job.setupKey().isPresent()) {
                 return ClusterFeature.SETUP_KEYS;

@@ -84,6 +84,7 @@ public sealed interface Event
                     FailingNodesChanged,
                     UseEvent,
                     InputAwaited,
+                    TrialReported,
                     JobScaled,
                     JobRightSized,
                     RecoveryChosen,

@@ -37,6 +37,7 @@ public enum Capability {
     SETUP("setup", ClusterFeature.SETUP_COMMANDS, false),
     SETUP_KEY("setupKey", ClusterFeature.SETUP_KEYS, false),
     ROLE_PROGRAMS("roles with their own programs", ClusterFeature.ROLE_PROGRAMS, false),
+    SEARCH("search.metric", ClusterFeature.SEARCHES, false),
     FRAMEWORK("checkpoint.framework", ClusterFeature.FRAMEWORK_CHECKPOINTS, false),
     BATCH("stoker batch", ClusterFeature.BATCH_INFERENCE, false),
     NAMED_RESULTS("named results", ClusterFeature.SEALED_RESULTS, false);

@@ -29,6 +29,7 @@ import io.stoker.model.node.NodeSelector;
 import io.stoker.model.queue.JobQueues;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
+import io.stoker.model.search.SearchRules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -79,6 +80,7 @@ public enum JobFeature {
             variables(List.of(SetupCommand.VARIABLE), job -> SetupCommand.of(job).isPresent()),
             Capability.SETUP),
     ROLE_PROGRAMS("roles", field(job -> !job.programs().isEmpty()), Capability.ROLE_PROGRAMS),
+    SEARCH("search", field(job -> SearchRules.compares(job.search())), Capability.SEARCH),
     SETUP_KEY("setupKey", field(job -> job.setupKey().isPresent()), Capability.SETUP_KEY),
     FRAMEWORK(
             "checkpoint.framework",

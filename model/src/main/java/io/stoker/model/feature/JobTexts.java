@@ -69,7 +69,8 @@ public final class JobTexts {
                                 var held,
                                 var labels,
                                 var externalId,
-                                var roles, var programs,
+                                var roles,
+                                var programs,
                                 var topology,
                                 var elastic,
                                 var checkpoint,
@@ -85,7 +86,8 @@ public final class JobTexts {
                                 var logs,
                                 var results,
                                 var privateVariables,
-                                var setupKey)
+                                var setupKey,
+                                var search)
                 && kind == job.kind()
                 && realm == job.realm()
                 && Objects.equals(queue, job.queue())
@@ -102,7 +104,8 @@ public final class JobTexts {
                 && held == job.held()
                 && Texts.sameNames(labels, job.labels())
                 && externalId.isPresent() == job.externalId().isPresent()
-                && Objects.equals(roles, job.roles()) && Objects.equals(programs, job.programs())
+                && Objects.equals(roles, job.roles())
+                && Objects.equals(programs, job.programs())
                 && Objects.equals(topology, job.topology())
                 && Objects.equals(elastic, job.elastic())
                 && Objects.equals(checkpoint, job.checkpoint())
@@ -118,6 +121,7 @@ public final class JobTexts {
                 && Objects.equals(logs, job.logs())
                 && Objects.equals(results, job.results())
                 && Objects.equals(setupKey, job.setupKey())
+                && Objects.equals(search, job.search())
                 && Texts.sameNames(
                         privateVariables.encrypted(), job.privateVariables().encrypted());
     }

@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.Workload;
+import io.stoker.model.array.ArrayImage;
 import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.command.Command;
 import io.stoker.model.cost.RateImage;
@@ -18,6 +19,7 @@ import io.stoker.model.power.PowerBudget;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.reservation.ReservationImage;
 import io.stoker.model.schedule.ScheduleImage;
+import io.stoker.model.search.SearchRules;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +138,7 @@ public record StateImage(
                 nextEpoch,
                 nextNodeId,
                 nextFaultId,
-                jobs.stream().map(job -> job.withSpec(forPlanning(job.spec()))).toList(),
+                jobs.stream().map(job -> forPlanning(job)).toList(),
                 nodes,
                 queues,
                 faults,
@@ -168,12 +170,21 @@ public record StateImage(
         return StateImageBuilder.builder(this).jobs(others).access(access).build();
     }
 
+    private static JobImage forPlanning(JobImage job) {
+        return JobImageBuilder.builder(job)
+                .spec(forPlanning(job.spec()))
+                .tasks(job.tasks().map(ArrayImage::withoutValues))
+                .build();
+    }
+
     private static JobSpec forPlanning(JobSpec job) {
         return job.toBuilder()
-                .workload(job.workload().blankedAs(NO_PROGRAM)).programs(RolePrograms.blanked(job, NO_PROGRAM))
+                .workload(job.workload().blankedAs(NO_PROGRAM))
+                .programs(RolePrograms.blanked(job, NO_PROGRAM))
                 .environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
                 .setupKey(Optional.empty())
+                .search(job.search().map(SearchRules::withMetricHidden))
                 .workingDirectory(Optional.empty())
                 .build();
     }

@@ -129,6 +129,7 @@ public enum ClusterFeature {
     STRICT_SHELL(18),
     FAILED_JOBS_RESUME(18, "requeues that resume failed jobs"),
     SETUP_KEYS(18, "jobs with setupKey"),
+    SEARCHES(18, "sweeps with search"),
     SEALED_RESULTS(18),
     ROLE_PROGRAMS(18, "roles with their own programs"),
     WORKFLOW_RUNS(18, "a workflow's services, schedule and named steps"),

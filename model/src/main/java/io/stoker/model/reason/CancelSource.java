@@ -6,7 +6,9 @@ public enum CancelSource {
     OTHER,
 
     /// Stoker's Kubernetes scheduler, because the job's pods changed. Their owner may retry them.
-    KUBERNETES;
+    KUBERNETES,
+    /// Its sweep's search, because it was a weak trial. That is no failure.
+    SEARCH;
 
     /// The `by` of the Kubernetes scheduler's commands.
     public static final String KUBERNETES_ACTOR = "kubernetes";

@@ -14,6 +14,7 @@ import io.stoker.model.command.PodCommand;
 import io.stoker.model.command.PoolCommand;
 import io.stoker.model.command.PriceCommand;
 import io.stoker.model.command.RecoveryCommand;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.command.RightSizeCommand;
 import io.stoker.model.command.SecretCommand;
@@ -127,6 +128,7 @@ final class CommandRules {
                     RightSizeCommand _,
                     UseCommand _,
                     ResultCommand _,
+                    ReportTrial _,
                     PodCommand _,
                     RecoveryCommand _,
                     PoolCommand.UpdatePool _,

@@ -19,9 +19,11 @@ import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
+import io.stoker.model.event.TrialReported;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.event.UserEvent;
 import io.stoker.model.event.WorkflowEvent;
+import io.stoker.model.search.TrialReport;
 import io.stoker.server.view.Views;
 
 /// Events without their [PrivateFields]. Each switch names every event, and has no default branch,
@@ -96,6 +98,7 @@ final class PrivateEvents {
     private Event ofJob(Event.JobEvent event) {
         return switch (event) {
             case PodEvent e -> ofPods(e);
+            case TrialReported e -> new TrialReported(e.jobId(), TrialReport.NONE);
             case ReplacementEvent e -> ofReplacement(e);
             case Event.JobSubmitted e ->
                     new Event.JobSubmitted(

@@ -8,6 +8,7 @@ import io.stoker.model.PrivateVariables;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
+import io.stoker.model.array.ArrayImage;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.Checkpoints;
 import io.stoker.model.gang.RolePrograms;
@@ -16,6 +17,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.image.Roster;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.search.SearchRules;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceStatus;
 import io.stoker.model.worker.Replacement;
@@ -63,6 +65,7 @@ final class PrivateFields {
                 .environment(Collections.emptySortedMap())
                 .privateVariables(PrivateVariables.NONE)
                 .setupKey(Optional.empty())
+                .search(spec.search().map(SearchRules::withMetricHidden))
                 .build();
     }
 
@@ -95,7 +98,7 @@ final class PrivateFields {
                 job.account(),
                 job.keptMillis(),
                 job.claim(),
-                job.tasks(),
+                job.tasks().map(ArrayImage::withoutValues),
                 job.promise(),
                 hidden(job.checkpoints()),
                 job.retriesSince(),

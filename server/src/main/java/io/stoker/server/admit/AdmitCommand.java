@@ -359,7 +359,7 @@ public final class AdmitCommand implements SiteAdmission {
 
     /// A value from `matrix` or `secrets` would replace one that the program has put into `env`.
     private static void requireEffect(JobSpec asked, JobSpec job) {
-        Set<String> swept = Matrix.of(job).map(matrix -> matrix.lists().keySet()).orElse(Set.of());
+        Set<String> swept = Matrix.of(job).map(matrix -> matrix.axes().keySet()).orElse(Set.of());
         job.environment()
                 .forEach((name, value) -> {
                     if (!value.equals(asked.environment().get(name))

@@ -39,6 +39,7 @@ import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.result.NamedInputs;
+import io.stoker.model.search.SearchRules;
 import io.stoker.server.http.Json;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -86,7 +87,11 @@ final class JobKeys {
         if (job.roles().isEmpty()) {
             put("workers", job.workers()).worker(job.worker());
         }
-        put("roles", IntStream.range(0, job.roles().size()).mapToObj(index -> role(job, index)).toList());
+        put(
+                "roles",
+                IntStream.range(0, job.roles().size())
+                        .mapToObj(index -> role(job, index))
+                        .toList());
         ElasticRules elastic = job.elastic();
         if (elastic.active()) {
             put(
@@ -111,18 +116,34 @@ final class JobKeys {
                 .put("nodeSelector", NodeSelector.of(job))
                 .put("reservation", job.reservation().orElse(""))
                 .put("array", job.array().map(ArrayRules::text).orElse(""))
-                .put("matrix", Matrix.of(job).map(Matrix::lists).orElse(Map.of()));
+                .put("matrix", Matrix.of(job).map(Matrix::asWritten).orElse(Map.of()));
+        job.search().ifPresent(search -> put("search", search(search)));
+    }
+
+    private static JobKeys search(SearchRules search) {
+        var keys = new JobKeys();
+        if (search.compares()) {
+            keys.put("metric", search.metric())
+                    .put("goal", search.maximizes() ? "max" : "min")
+                    .put("stop", search.stops() ? "halving" : "none");
+        }
+        return search.trials() == 0
+                ? keys
+                : keys.put("trials", search.trials()).put("seed", search.seed());
     }
 
     private static Map<String, Object> role(JobSpec job, int index) {
         Role role = job.roles().get(index);
-        JobKeys keys = new JobKeys()
-                .put("name", role.name())
-                .put("workers", role.workers())
-                .worker(role.worker())
-                .put("nodeSelector", NodeSelector.of(job, role.name()));
+        JobKeys keys =
+                new JobKeys()
+                        .put("name", role.name())
+                        .put("workers", role.workers())
+                        .worker(role.worker())
+                        .put("nodeSelector", NodeSelector.of(job, role.name()));
         if (!job.programs().isEmpty()) {
-            keys.ofRole(job.programs().get(index), RolePrograms.variables(job.environment(), role.name()));
+            keys.ofRole(
+                    job.programs().get(index),
+                    RolePrograms.variables(job.environment(), role.name()));
         }
         return keys.keys;
     }
@@ -130,8 +151,14 @@ final class JobKeys {
     private void ofRole(Role.Program program, Map<String, String> variables) {
         program.run().ifPresent(this::run);
         boolean jax = variables.keySet().removeAll(JobFeature.JAX.reservedNames());
-        program.launch().ifPresent(launch -> put("launcher", jax ? "jax" : launch.launcher().word()).positive("ranksPerWorker", launch.ranksPerWorker()));
-        var retries = new JobKeys().put("scope", program.group() > 0 ? "worker" : "gang").positive("group", program.group());
+        program.launch()
+                .ifPresent(launch ->
+                        put("launcher", jax ? "jax" : launch.launcher().word())
+                                .positive("ranksPerWorker", launch.ranksPerWorker()));
+        var retries =
+                new JobKeys()
+                        .put("scope", program.group() > 0 ? "worker" : "gang")
+                        .positive("group", program.group());
         program.maxRetries().ifPresent(max -> retries.put("max", max));
         put("setup", Objects.requireNonNullElse(variables.remove(SetupCommand.VARIABLE), ""))
                 .put("env", variables)
@@ -164,7 +191,8 @@ final class JobKeys {
         return details.keys.isEmpty() ? count : details.put("count", count);
     }
 
-    private void run(Workload workload) { switch (workload) {
+    private void run(Workload workload) {
+        switch (workload) {
             case Workload.Exec exec -> put("run", exec.argv());
             case Workload.Script script ->
                     put("run", script.text()).put("args", script.arguments());
@@ -175,7 +203,7 @@ final class JobKeys {
                                     .put("executor", builtin.executor())
                                     .put("parameters", builtin.parameters()));
         }
-        }
+    }
 
     private void program(JobSpec job) {
         if (RolePrograms.usesRunOfJob(job)) {

@@ -76,6 +76,7 @@ final class NodeNews {
             }
         }
         for (WorkerProgress progress : message.getProgressList()) {
+            TrialReports.heard(shell, id, progress);
             List<JobProgress.Words> all = words(progress);
             all.forEach(one -> shell.viewStore().progress(shell.now(), one));
             JobProgress.Words words = all.getLast();

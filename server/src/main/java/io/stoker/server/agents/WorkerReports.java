@@ -133,6 +133,7 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                                     m.getRank(),
                                     UseCodec.decode(m.getMeasured()))));
         }
+        TrialReports.exited(shell, protocol.nodeId(), m);
         var exit =
                 new WorkerExit(
                         m.getCode(),

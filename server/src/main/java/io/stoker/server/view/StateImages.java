@@ -16,6 +16,7 @@ import io.stoker.model.event.PowerEvent;
 import io.stoker.model.event.PriceEvent;
 import io.stoker.model.event.ResultChanged;
 import io.stoker.model.event.ServiceEvent;
+import io.stoker.model.event.TrialReported;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.generator.GeneratorSpec;
@@ -136,6 +137,7 @@ final class StateImages {
                 || event instanceof ResultChanged
                 || event instanceof NamedResultChanged
                 || event instanceof WorkflowEvent
+                || event instanceof TrialReported
                 || event instanceof UseEvent.UseRecorded);
     }
 

@@ -202,6 +202,7 @@ public final class SimulatedFleet implements Fleet {
                     TimerCode.EXITED,
                     TimerCode.STOPPED,
                     TimerCode.SAVED,
+                    TimerCode.RUNG,
                     TimerCode.LOADED ->
                     workers.due(TimerCode.kind(code), owner, generation);
             case TimerCode.BEAT -> heartbeats.beat(owner, generation);

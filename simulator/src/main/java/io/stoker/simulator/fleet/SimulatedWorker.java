@@ -3,6 +3,8 @@ package io.stoker.simulator.fleet;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.gang.RolePrograms;
+import io.stoker.model.search.AssumedTrial;
+import io.stoker.model.search.SearchRules;
 import io.stoker.model.worker.Order;
 import java.util.Optional;
 
@@ -18,7 +20,6 @@ final class SimulatedWorker {
 
     /// False beside primary roles: it runs until it is stopped, and saves nothing.
     boolean awaited;
-
 
     /// False until it has joined a gang that replaces workers, and after it has left one.
     boolean hasState;
@@ -52,6 +53,9 @@ final class SimulatedWorker {
     /// Since when its GPUs have no load; 0 while it uses them.
     long idleSince;
 
+    /// The number of its next report to a search; 0 unless it makes such reports.
+    int nextReport;
+
     WorkerExit exit = WorkerExit.SUCCESS;
 
     /// What its gang has to do together; absent when it works for itself.
@@ -77,14 +81,41 @@ final class SimulatedWorker {
         utilizationRatio = run.utilizationRatio();
         checkpoint = order.spec().checkpoint();
         keptMillis = kept;
-        awaited = !RolePrograms.hasPrimary(order.spec()) || RolePrograms.isAwaited(order.spec(), order.gang().rankOf(rank));
-        runMillis = run.millis() == RunTimes.FOREVER || !awaited
+        awaited =
+                !RolePrograms.hasPrimary(order.spec())
+                        || RolePrograms.isAwaited(order.spec(), order.gang().rankOf(rank));
+        runMillis =
+                run.millis() == RunTimes.FOREVER || !awaited
                         ? RunTimes.FOREVER
                         : checkpoint.startMillis(kept) + Math.max(0, run.millis() - kept);
         endsAt = 0;
         idleSince = 0;
+        nextReport =
+                rank == 0
+                                && runMillis != RunTimes.FOREVER
+                                && SearchRules.compares(order.spec().search())
+                        ? 1
+                        : 0;
         timerAt = RunTimes.FOREVER;
         exit = run.exit();
         work = Optional.empty();
+    }
+
+    /// Sets the timer of its next rung, if it is a trial of a search.
+    void awaitRung(Timers timers, long startedAt) {
+        if (nextReport > 0 && nextReport < AssumedTrial.REPORTS) {
+            long at = startedAt + AssumedTrial.millisUntil(nextReport, runMillis);
+            timers.callAt(
+                    Math.max(at, timers.now()), TimerCode.of(TimerCode.RUNG, generation, slot));
+        }
+    }
+
+    /// {@return its report at the rung that it has just reached}
+    WorkerReports.Trial reachRung(Timers timers) {
+        var report = new WorkerReports.Trial(jobId, epoch, nextReport);
+        long startedAt = timers.now() - AssumedTrial.millisUntil(nextReport, runMillis);
+        nextReport++;
+        awaitRung(timers, startedAt);
+        return report;
     }
 }

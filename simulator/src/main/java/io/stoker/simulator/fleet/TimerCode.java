@@ -17,6 +17,7 @@ final class TimerCode {
     static final int MAINTAIN = 10;
     static final int SAVED = 11;
     static final int LOADED = 12;
+    static final int RUNG = 13;
 
     static final int GENERATION_MASK = 0xFF_FFFF;
 

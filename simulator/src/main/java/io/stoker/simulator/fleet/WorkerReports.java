@@ -4,6 +4,8 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.RecoveryCommand;
+import io.stoker.model.command.ReportTrial;
+import io.stoker.model.search.AssumedTrial;
 import java.util.function.LongFunction;
 
 /// What nodes report about their workers. Records, because a saved run cannot hold lambdas.
@@ -43,6 +45,14 @@ final class WorkerReports {
         @Override
         public Command apply(long at) {
             return new RecoveryCommand.ReportWorkerJoined(at, jobId, epoch, member);
+        }
+    }
+
+    /// A trial of a search has reached a rung, or its end.
+    record Trial(long jobId, long epoch, int number) implements LongFunction<Command> {
+        @Override
+        public Command apply(long at) {
+            return new ReportTrial(at, jobId, epoch, AssumedTrial.report(jobId, number));
         }
     }
 }

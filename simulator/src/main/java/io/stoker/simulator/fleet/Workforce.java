@@ -8,6 +8,7 @@ import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.search.AssumedTrial;
 import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import io.stoker.model.worker.RunningWorker;
@@ -139,7 +140,8 @@ final class Workforce {
 
     /// Notes what the worker leaves for the job's next attempt, unless it was told to stop and has
     /// done so.
-    private void left(SimulatedNode node, SimulatedWorker worker, boolean told) { if (worker.stopping || !worker.awaited) {
+    private void left(SimulatedNode node, SimulatedWorker worker, boolean told) {
+        if (worker.stopping || !worker.awaited) {
             return;
         }
         if (worker.runMillis == RunTimes.FOREVER) {
@@ -180,7 +182,10 @@ final class Workforce {
     /// The first worker that is asked saves for its gang, which stops until all is written.
     void save(SimulatedNode node, Order.AskToSave order) {
         int slot = find(node, order.epoch(), order.rank());
-        if (slot < 0 || !pool.at(slot).started || pool.at(slot).stopping || !pool.at(slot).awaited) {
+        if (slot < 0
+                || !pool.at(slot).started
+                || pool.at(slot).stopping
+                || !pool.at(slot).awaited) {
             return;
         }
         SimulatedWorker worker = pool.at(slot);
@@ -283,8 +288,16 @@ final class Workforce {
         Membership membership = order.gang().membership();
         boolean together =
                 membership.hasRoles()
-                        ? pacing.active() && order.spec().programs().stream().noneMatch(one -> one.group() > 0 && (one.primary() || !RolePrograms.hasPrimary(order.spec())))
-                        : pacing.active() || order.spec().elastic().active() || !membership.peers().isEmpty();
+                        ? pacing.active()
+                                && order.spec().programs().stream()
+                                        .noneMatch(one ->
+                                                one.group() > 0
+                                                        && (one.primary()
+                                                                || !RolePrograms.hasPrimary(
+                                                                        order.spec())))
+                        : pacing.active()
+                                || order.spec().elastic().active()
+                                || !membership.peers().isEmpty();
         if (together && worker.runMillis != RunTimes.FOREVER) {
             SharedWork work =
                     shared.computeIfAbsent(order.epoch(), _ -> pacing.work(worker, order));
@@ -339,14 +352,22 @@ final class Workforce {
                 SimulatedWorker worker = admit(index, nodes.get(index), order);
                 worker.started = true;
                 worker.endsAt = image.startedAt();
+                worker.awaitRung(timers, image.startedAt());
                 running.add(worker);
             }
         }
         long now = timers.now();
         if (!running.isEmpty()) {
             long workerMillis = attempt.workerMillis(now) - ReplacingWork.idleMillis(attempt, now);
-            long awaitedMillis = RolePrograms.hasPrimary(job.spec()) ? (now - attempt.startedAt()) * RolePrograms.awaitedWorkers(job.spec()) : workerMillis;
-            running.stream().flatMap(one -> one.work.stream()).findFirst().ifPresent(work -> work.takeOver(attempt.startedAt() == 0 ? workerMillis : awaitedMillis));
+            long awaitedMillis =
+                    RolePrograms.hasPrimary(job.spec())
+                            ? (now - attempt.startedAt()) * RolePrograms.awaitedWorkers(job.spec())
+                            : workerMillis;
+            running.stream()
+                    .flatMap(one -> one.work.stream())
+                    .findFirst()
+                    .ifPresent(work ->
+                            work.takeOver(attempt.startedAt() == 0 ? workerMillis : awaitedMillis));
         }
         for (SimulatedWorker worker : running) {
             if (worker.work.isPresent() && !attempt.roster().hasJoined(worker.rank)) {
@@ -408,6 +429,7 @@ final class Workforce {
             case TimerCode.EXITED -> exited(node, worker);
             case TimerCode.SAVED -> saved(node, worker);
             case TimerCode.LOADED -> loaded(node, worker);
+            case TimerCode.RUNG -> say(node, worker.reachRung(timers));
             default -> end(node, worker, worker.exit);
         }
     }
@@ -422,6 +444,7 @@ final class Workforce {
         }
         worker.started = true;
         say(node, new Started(worker.jobId, worker.epoch, worker.rank));
+        worker.awaitRung(timers, timers.now());
         boolean slow = isSlow(node, worker);
         if (!worker.hasState) {
             load(worker);
@@ -490,6 +513,11 @@ final class Workforce {
             return;
         }
         if (worker.exit.cause() == Cause.SUCCESS) {
+            if (worker.nextReport > 0) {
+                say(
+                        node,
+                        new WorkerReports.Trial(worker.jobId, worker.epoch, AssumedTrial.REPORTS));
+            }
             checkpoints.forget(worker.jobId);
             if (reloads.isPresent()) {
                 reloads.get().forget(worker.jobId);

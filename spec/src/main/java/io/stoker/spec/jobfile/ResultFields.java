@@ -7,6 +7,7 @@ import io.stoker.model.ResultRules;
 import io.stoker.model.VersionName;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.JobInputs;
+import io.stoker.model.search.SearchRules;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.PathFields;
 import io.stoker.spec.document.Tree;
@@ -42,10 +43,10 @@ final class ResultFields {
             return "";
         }
         requireProgram(fields, "result", job);
-        if (fields.has("array") || fields.has("matrix")) {
+        if ((fields.has("array") || fields.has("matrix")) && !SearchRules.compares(job.search())) {
             fields.wrong(
                     "result",
-                    "an array has a result for each task; save one with `stoker result save TASK NAME`");
+                    "an array has a result for each task; add search.metric to save the best, or save one with `stoker result save TASK NAME`");
         }
         return VersionName.requireName("result", name.get());
     }

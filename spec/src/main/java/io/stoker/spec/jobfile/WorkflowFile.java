@@ -144,7 +144,7 @@ public final class WorkflowFile {
                                                     .formatted(key, name));
                         } else if (job.service().isPresent()
                                 && source.job().array().isPresent()
-                                && !kind.name().equals("BEST")) {
+                                && kind != Kind.BEST) {
                             job.fields()
                                     .wrong(
                                             "inputs",

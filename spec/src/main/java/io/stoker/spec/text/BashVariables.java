@@ -40,7 +40,7 @@ public final class BashVariables {
                 .or(() -> refusal("secrets", secrets))
                 .or(() ->
                         Matrix.of(job)
-                                .flatMap(one -> refusal("matrix", one.lists().keySet().stream())));
+                                .flatMap(one -> refusal("matrix", one.axes().keySet().stream())));
     }
 
     private static Optional<String> refusal(String field, Stream<String> names) {

@@ -124,7 +124,8 @@ public final class WorkerVariables {
         return Stream.concat(
                         Stream.ofNullable(job.environment().get(name)),
                         Matrix.of(job).stream()
-                                .flatMap(one -> one.lists().getOrDefault(name, List.of()).stream()))
+                                .flatMap(one -> Stream.ofNullable(one.axes().get(name)))
+                                .flatMap(axis -> axis.texts().stream()))
                 .filter(value -> VariablePrefix.of(value).isEmpty());
     }
 }

@@ -86,6 +86,10 @@ public final class TasksVerb extends NamedVerb {
                                 right(
                                         title("metric:", name, columns),
                                         task -> metric(task, name))));
+        if (tasks.values().stream().anyMatch(TaskSummary::best)) {
+            columns.add(
+                    left(title("search:", "BEST", columns), task -> task.best() ? "best" : null));
+        }
         new Listing<>("job", TaskSummary::name, columns)
                 .print(session, Listing.format(arguments), tasks);
         if (metrics.size() > MAX_METRICS) {
@@ -110,6 +114,10 @@ public final class TasksVerb extends NamedVerb {
         if (value == null) {
             return task.metrics().containsKey(name) ? "NaN" : null;
         }
+        return number(value);
+    }
+
+    static String number(double value) {
         BigDecimal number = BigDecimal.valueOf(value).stripTrailingZeros();
         return Math.abs(number.scale()) > 20 ? number.toString() : number.toPlainString();
     }

@@ -26,6 +26,7 @@ import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.array.SearchText;
 import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
@@ -162,13 +163,27 @@ public final class JobVerb extends NamedVerb {
             if (status.tasks() != null) {
                 line("array", spec.array());
                 line("tasks", tasksOf(status.tasks()));
+                line("search", SearchText.rules(spec.search()));
+                line("best", SearchText.best(spec.search(), status.tasks().best()));
             }
             line("waits for", spec.dependencies());
-            List<JobSpecification.WorkerRole> own = Cells.items(spec.roles()).stream().filter(role -> role.program() != null && role.program().workload() != null).toList();
+            List<JobSpecification.WorkerRole> own =
+                    Cells.items(spec.roles()).stream()
+                            .filter(role ->
+                                    role.program() != null && role.program().workload() != null)
+                            .toList();
             if (own.isEmpty() || own.size() < spec.roles().size()) {
                 line("runs", workload(spec.workload()));
             }
-            own.forEach(role -> line("runs", role.name() + ": " + workload(Objects.requireNonNull(Objects.requireNonNull(role.program()).workload()))));
+            own.forEach(role ->
+                    line(
+                            "runs",
+                            role.name()
+                                    + ": "
+                                    + workload(
+                                            Objects.requireNonNull(
+                                                    Objects.requireNonNull(role.program())
+                                                            .workload()))));
             line("commit", commit(Objects.requireNonNullElse(spec.env(), Map.of())));
             line("labels", labels(job.metadata().labels()));
             line("submitted", Cells.time(status.submittedAt()));
@@ -230,7 +245,7 @@ public final class JobVerb extends NamedVerb {
             RecordJson.write(tasks)
                     .fields()
                     .forEach((state, count) -> {
-                        if (!state.equals("count") && count.whole() > 0) {
+                        if (!state.equals("count") && !state.equals("best") && count.whole() > 0) {
                             out.append(", ").append(count.text()).append(' ');
                             out.append(state.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT));
                         }
@@ -248,7 +263,15 @@ public final class JobVerb extends NamedVerb {
                 return;
             }
             section("Ranks");
-            var headings = new ArrayList<>(List.of( Table.Heading.right("  RANK"), Table.Heading.left("NODE"), Table.Heading.left("GPUS"), Table.Heading.left("STATE"), Table.Heading.right("EXIT"), Table.Heading.left("MESSAGE")));
+            var headings =
+                    new ArrayList<>(
+                            List.of(
+                                    Table.Heading.right("  RANK"),
+                                    Table.Heading.left("NODE"),
+                                    Table.Heading.left("GPUS"),
+                                    Table.Heading.left("STATE"),
+                                    Table.Heading.right("EXIT"),
+                                    Table.Heading.left("MESSAGE")));
             if (workers.getFirst().role() != null) {
                 headings.add(1, Table.Heading.left("ROLE"));
             }
@@ -266,18 +289,21 @@ public final class JobVerb extends NamedVerb {
                     present.size() > MAX_RANKS && !wide ? summarize(present) : present) {
                 String gpus =
                         String.join(",", worker.gpus().stream().map(String::valueOf).toList());
-                var cells = new ArrayList<>(List.of( worker.memberNumber() == null
-                                        ? Integer.toString(worker.rank())
-                                        : "  "
-                                                + worker.rank()
-                                                + " (m"
-                                                + worker.memberNumber()
-                                                + ")",
-                                worker.node(),
-                                gpus.isEmpty() ? "-" : gpus,
-                                worker.state(),
-                                Objects.toString(worker.exitCode(), "-"),
-                                Cells.text(worker.message())));
+                var cells =
+                        new ArrayList<>(
+                                List.of(
+                                        worker.memberNumber() == null
+                                                ? Integer.toString(worker.rank())
+                                                : "  "
+                                                        + worker.rank()
+                                                        + " (m"
+                                                        + worker.memberNumber()
+                                                        + ")",
+                                        worker.node(),
+                                        gpus.isEmpty() ? "-" : gpus,
+                                        worker.state(),
+                                        Objects.toString(worker.exitCode(), "-"),
+                                        Cells.text(worker.message())));
                 Optional.ofNullable(worker.role()).ifPresent(role -> cells.add(1, role));
                 table.row(cells);
             }

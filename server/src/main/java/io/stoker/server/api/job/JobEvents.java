@@ -17,6 +17,7 @@ import io.stoker.model.event.FailingNodesChanged;
 import io.stoker.model.event.InputAwaited;
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.event.ReplacementEvent;
+import io.stoker.model.event.TrialReported;
 import io.stoker.model.event.UseEvent;
 import io.stoker.model.plan.Promise;
 import io.stoker.model.reason.ReasonText;
@@ -99,6 +100,7 @@ final class JobEvents {
             case Event.CheckpointMissed e -> missed(job, e.asked());
             case UseEvent e -> use(job, e);
             case InputAwaited e -> awaited(job, e.input());
+            case TrialReported e -> of("%s reported to its search", job);
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->

@@ -9,6 +9,7 @@ import io.stoker.model.command.Rejection;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.level.ClusterFeature;
+import io.stoker.model.reason.CancelSource;
 import io.stoker.model.text.Plural;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.http.Asking;
@@ -85,9 +86,14 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
                         .tasksOf(job)
                         .filter(task ->
                                 task.state().terminal() && task.state() != JobState.COMPLETED)
+                        .filter(task -> task.cancelSource() != CancelSource.SEARCH)
                         .count();
         return job.tasks()
-                .map(tasks -> tasks.ended().size() - tasks.succeeded().size() - recorded)
+                .map(tasks ->
+                        tasks.ended().size()
+                                - tasks.succeeded().size()
+                                - tasks.search().stoppedCount()
+                                - recorded)
                 .filter(count -> count > 0)
                 .map(count ->
                         "%s not requeued: a task must have started, and be among the %d jobs that ended last; submit the others again"

@@ -2,12 +2,14 @@ package io.stoker.server.api.job;
 
 import static io.stoker.api.ApiVersion.V1;
 
+import io.stoker.api.array.BestTask;
 import io.stoker.api.job.DeadlineStatus;
 import io.stoker.api.job.EstimatedStart;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -16,6 +18,7 @@ import io.stoker.model.array.ArrayImage;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.capacity.GpuSpec;
 import io.stoker.model.capacity.GpuTime;
+import io.stoker.model.feature.Matrix;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
@@ -23,6 +26,7 @@ import io.stoker.model.image.Roster;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.plan.Promise;
+import io.stoker.model.search.SearchProgress;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.cost.Costs;
@@ -37,6 +41,7 @@ import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -193,16 +198,32 @@ public final class JobShape {
 
     private static JobStatus.Tasks tasks(JobImage job, ArrayImage tasks) {
         int count = job.spec().array().orElseThrow().count();
+        int stopped = tasks.search().stoppedCount();
         return new JobStatus.Tasks(
                 count,
                 tasks.pending(count),
                 tasks.running(),
                 tasks.ended(JobState.COMPLETED),
                 tasks.ended(JobState.FAILED),
-                tasks.ended(JobState.CANCELLED),
+                tasks.ended(JobState.CANCELLED) - stopped,
                 tasks.ended(JobState.TIMED_OUT),
                 tasks.ended(JobState.DEADLINE_MISSED),
-                tasks.ended(JobState.REJECTED));
+                tasks.ended(JobState.REJECTED),
+                stopped,
+                best(job, tasks.search()));
+    }
+
+    private static @Nullable BestTask best(JobImage sweep, SearchProgress search) {
+        if (search.best() < 0) {
+            return null;
+        }
+        int index = sweep.spec().array().orElseThrow().indexAt(search.best());
+        double value = search.reportOf(search.best()).value();
+        return new BestTask(
+                ArrayTask.numberOf(sweep.id(), search.best()),
+                sweep.id() + "_" + index,
+                Double.isNaN(value) ? null : value,
+                Matrix.of(sweep.spec()).map(matrix -> matrix.values(index)).orElse(Map.of()));
     }
 
     public static @Nullable DeadlineStatus deadline(JobImage job) {
@@ -282,7 +303,8 @@ public final class JobShape {
                 exit.map(WorkerExit::code).orElse(null),
                 exit.map(one -> one.cause().name()).orElse(null),
                 exit.map(WorkerExit::message).orElse(""),
-                ranks.member(allocation.rank()), ranks.role(allocation.rank()));
+                ranks.member(allocation.rank()),
+                ranks.role(allocation.rank()));
     }
 
     private JobStatus.Attempt attempt(JobImage job, AttemptImage attempt) {

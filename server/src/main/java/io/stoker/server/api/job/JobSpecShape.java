@@ -1,5 +1,6 @@
 package io.stoker.server.api.job;
 
+import io.stoker.api.array.Search;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.model.Admission;
 import io.stoker.model.ArrayRules;
@@ -40,6 +41,7 @@ import io.stoker.model.interactive.Notification;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.reason.ReasonText;
 import io.stoker.model.result.NamedInputs;
+import io.stoker.model.search.SearchRules;
 import io.stoker.server.http.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -107,10 +109,24 @@ public final class JobSpecShape {
                 BindMount.of(spec.environment()).stream().map(BindMount::text).toList(),
                 SetupCommand.of(spec).orElse(null),
                 spec.setupKey().orElse(null),
-                Matrix.of(spec).map(Matrix::lists).orElse(Map.of()),
-                spec.privateVariables().names().stream().map(RolePrograms::plainName).distinct().toList(),
+                Matrix.of(spec).map(Matrix::asWritten).orElse(Map.of()),
+                spec.privateVariables().names().stream()
+                        .map(RolePrograms::plainName)
+                        .distinct()
+                        .toList(),
                 NamedInputs.texts(spec),
-                Json.orNull(spec.results().name()));
+                Json.orNull(spec.results().name()),
+                spec.search().map(JobSpecShape::search).orElse(null));
+    }
+
+    private static Search search(SearchRules search) {
+        boolean draws = search.trials() > 0;
+        return new Search(
+                Json.orNull(search.metric()),
+                !search.compares() ? null : search.maximizes() ? "max" : "min",
+                search.stops() ? "halving" : "none",
+                draws ? search.trials() : null,
+                draws ? search.seed() : null);
     }
 
     private static JobSpecification.Preemption preemption(JobSpec spec) {
@@ -157,7 +173,8 @@ public final class JobSpecShape {
         Map<String, String> variables = new LinkedHashMap<>();
         spec.environment()
                 .forEach((name, value) -> {
-                    if (name.startsWith(JobSpec.SECRET) == secrets && !RolePrograms.isOfRole(name)) {
+                    if (name.startsWith(JobSpec.SECRET) == secrets
+                            && !RolePrograms.isOfRole(name)) {
                         variables.put(
                                 secrets ? name.substring(JobSpec.SECRET.length()) : name, value);
                     }
@@ -250,7 +267,10 @@ public final class JobSpecShape {
                             role.worker().scratchMib(),
                             role.worker().powerWatts(),
                             Json.orNull(NodeSelector.of(spec, role.name())),
-                            role.worker().named().counts(), spec.programs().isEmpty() ? null : program(spec, role, RolePrograms.of(spec, rank))));
+                            role.worker().named().counts(),
+                            spec.programs().isEmpty()
+                                    ? null
+                                    : program(spec, role, RolePrograms.of(spec, rank))));
             rank += role.workers();
         }
         return roles;
@@ -266,7 +286,10 @@ public final class JobSpecShape {
                 variables,
                 own.ports(),
                 own.launch().map(launch -> launch.launcher().word()).orElse(null),
-                own.launch().map(LaunchRules::ranksPerWorker).filter(ranks -> ranks > 0).orElse(null),
+                own.launch()
+                        .map(LaunchRules::ranksPerWorker)
+                        .filter(ranks -> ranks > 0)
+                        .orElse(null),
                 own.maxRetries().orElse(null),
                 own.group(),
                 own.primary());

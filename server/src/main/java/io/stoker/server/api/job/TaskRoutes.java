@@ -10,6 +10,9 @@ import io.stoker.model.array.ArrayImage;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.image.JobImage;
+import io.stoker.model.search.SearchProgress;
+import io.stoker.model.search.SearchRules;
+import io.stoker.model.search.TrialReport;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.history.JobColumn;
 import io.stoker.server.history.JobQuery;
@@ -24,8 +27,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/jobs/{id}/tasks`: all tasks of an array, also those without a record of their own.
 public record TaskRoutes(Views views) implements ResourceApi {
@@ -97,17 +102,33 @@ public record TaskRoutes(Views views) implements ResourceApi {
         int index = rules.indexAt(place);
         long id = ArrayTask.numberOf(array.id(), place);
         JobImage task = records.get(id);
+        SearchProgress search = array.tasks().orElseThrow().search();
         JobStatus.Progress progress = CheckpointShape.progress(views.progress(id), 0);
         return new TaskSummary(
                 id,
                 array.id() + "_" + index,
                 index,
-                task == null ? stateWithoutRecord(array, place) : task.state().name(),
+                search.isStopped(place)
+                        ? "STOPPED"
+                        : task == null ? stateWithoutRecord(array, place) : task.state().name(),
                 task == null ? 0 : task.attemptCount(),
                 task == null ? null : JobShape.exitCode(task),
                 matrix.map(one -> one.values(index)).orElse(Map.of()),
                 progress == null ? null : progress.step(),
-                progress == null ? Map.of() : progress.scalars());
+                metrics(array, search.reportOf(place), progress),
+                search.best() == place);
+    }
+
+    /// The value by which a task was chosen is in the state, and so outlasts its curves.
+    private static Map<String, @Nullable Double> metrics(
+            JobImage array, TrialReport report, JobStatus.@Nullable Progress progress) {
+        Map<String, @Nullable Double> metrics =
+                new TreeMap<>(progress == null ? Map.of() : progress.scalars());
+        String name = array.spec().search().map(SearchRules::metric).orElse("");
+        if (report.last().isPresent() || !report.rungs().isEmpty() && !metrics.containsKey(name)) {
+            metrics.put(name, Double.isFinite(report.value()) ? report.value() : null);
+        }
+        return metrics;
     }
 
     /// An array remembers which tasks succeeded, and only counts the other ends.
@@ -116,9 +137,12 @@ public record TaskRoutes(Views views) implements ResourceApi {
         if (tasks.succeeded().contains(place)) {
             return JobState.COMPLETED.name();
         }
+        int stopped = tasks.search().stoppedCount();
         List<JobState> ends =
                 Stream.of(JobState.values())
-                        .filter(state -> state != JobState.COMPLETED && tasks.ended(state) > 0)
+                        .filter(state -> state != JobState.COMPLETED)
+                        .filter(state ->
+                                tasks.ended(state) > (state == JobState.CANCELLED ? stopped : 0))
                         .toList();
         return ends.size() == 1 ? ends.getFirst().name() : "UNKNOWN";
     }
