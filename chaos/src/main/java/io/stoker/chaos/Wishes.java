@@ -13,6 +13,7 @@ import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.gang.LostAfter;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.generator.Draws;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.queue.QueueSpec;
 import java.util.List;
@@ -31,7 +32,9 @@ final class Wishes {
             return StallTrial.job(seed, number);
         }
         Draws scope = Draws.stream(seed, "scope/" + number);
-        if (seed % 10 == 8 && scope.happens(0.3)) {
+        if (seed % 10 == 8
+                && Trial.firstLevelOf(seed) == FeatureLevel.NEWEST
+                && scope.happens(0.3)) {
             return withRoles(number, scope);
         }
         if (seed % 3 == 0 && scope.happens(0.15)) {
@@ -107,7 +110,10 @@ final class Wishes {
                 .workload(new Workload.Exec(List.of("train")))
                 .priority(125 * draws.below(8))
                 .workers(2 + trainers)
-                .roles(List.of(new Role("server", 2, WorkerRequest.gpus(1)), new Role("trainer", trainers, WorkerRequest.gpus(2))))
+                .roles(
+                        List.of(
+                                new Role("server", 2, WorkerRequest.gpus(1)),
+                                new Role("trainer", trainers, WorkerRequest.gpus(2))))
                 .programs(List.of(server, trainer))
                 .retries(new RetryRules(draws.below(3), 500, 4_000))
                 .stop(new StopRules("USR1", 500 + draws.below(4_000)))

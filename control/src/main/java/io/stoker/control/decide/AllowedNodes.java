@@ -136,6 +136,7 @@ final class AllowedNodes {
                 JobSpec alone =
                         job.toBuilder()
                                 .roles(List.of())
+                                .programs(List.of())
                                 .workers(role.workers())
                                 .worker(role.worker())
                                 .build();

@@ -168,7 +168,12 @@ public final class PodSizes {
 
     private static Stream<PendingReason> refusals(
             ClusterState state, Worker worker, WorkerRequest more) {
-        JobSpec added = worker.job().spec().toBuilder().roles(List.of()).worker(more).build();
+        JobSpec added =
+                worker.job().spec().toBuilder()
+                        .roles(List.of())
+                        .programs(List.of())
+                        .worker(more)
+                        .build();
         return state
                 .rules()
                 .refusals(

@@ -13,6 +13,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.JobNames;
+import io.stoker.cli.verb.RoleOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.log.LinePages;
@@ -77,6 +78,7 @@ public final class LogsVerb extends NamedVerb {
                 "N",
                 "Only these ranks, such as 3 or 0-7,12, or a member such as m4; default all.",
                 "--rank");
+        RoleOption.declare(spec);
         Options.text(spec, "LINES", "Only the last lines of each rank.", "--tail");
         Options.text(
                 spec,
@@ -278,7 +280,7 @@ public final class LogsVerb extends NamedVerb {
             form = LineChoice.Form.TIMED;
         }
         return new LineChoice(
-                arguments.text("--rank").filter(text -> !text.equals("all")).orElse(""),
+                RoleOption.rank(arguments).filter(text -> !text.equals("all")).orElse(""),
                 arguments.whole("--tail", 1, 10_000).orElse(0L),
                 arguments.text("--since").map(LogsVerb::since).orElse(""),
                 arguments.text("--grep").orElse(""),
