@@ -36,6 +36,7 @@ final class WorkflowReruns {
             ClusterState state, WorkflowRun run, WorkflowCommand.RequeueWorkflow c) {
         var events = new ArrayList<Event>();
         var again = new BitSet();
+        var wholly = new BitSet();
         for (int place = 0; place < run.steps().size(); place++) {
             Step step = run.steps().get(place);
             boolean unsuccessful = step.outcome().isUnsuccessful();
@@ -43,7 +44,9 @@ final class WorkflowReruns {
                 continue;
             }
             again.set(place);
-            boolean whole = unsuccessful ? hasFoundNothing(state, step) : isWhole(step, again);
+            boolean whole =
+                    unsuccessful ? hasFoundNothing(state, step) : isWhole(step, again, wholly);
+            wholly.set(place, whole);
             Optional<Rejection> refusal = refuses(state, step, whole);
             if (refusal.isPresent()) {
                 return Decision.refused(new Rejection.WorkflowRefused(step.name(), refusal.get()));
@@ -107,10 +110,14 @@ final class WorkflowReruns {
                         : state.results().containsKey(id));
     }
 
-    /// Under `aftercorr`, a completed task had a completed predecessor, which stays as it is.
-    private static boolean isWhole(Step step, BitSet again) {
-        return step.needs().stream()
-                .anyMatch(need -> again.get(need.step()) && need.kind() != Kind.AFTERCORR);
+    /// Under `aftercorr`, a completed task stays as long as its own predecessor does.
+    ///
+    /// @param wholly the steps whose completed tasks run again too
+    private static boolean isWhole(Step step, BitSet again, BitSet wholly) {
+        return step.tasks() == 0
+                || step.needs().stream()
+                        .anyMatch(need ->
+                                (need.kind() == Kind.AFTERCORR ? wholly : again).get(need.step()));
     }
 
     private static List<Event> reopened(
@@ -135,6 +142,10 @@ final class WorkflowReruns {
                                                                         != CancelSource.SEARCH))
                         .toList()) {
             events.addAll(UpdateDecisions.reopened(state, one, by));
+            // A task that ended while it waited has missed what happened to its array's conditions.
+            if (one != job && !one.spec().dependencies().isNone()) {
+                events.add(new Event.DependenciesChanged(one.id(), job.spec().dependencies(), ""));
+            }
             if (one.tasks() == null) {
                 CheckpointDecisions.discards(state, one, choice, by).ifPresent(events::add);
             }
@@ -151,6 +162,7 @@ final class WorkflowReruns {
     /// Makes the steps behind one that was just reopened wait for it again.
     static void behind(WorkflowProgress progress, WorkflowRun run, int first) {
         var again = new BitSet();
+        var wholly = new BitSet();
         again.set(first);
         for (int place = first + 1; place < run.steps().size(); place++) {
             Step step = run.steps().get(place);
@@ -169,11 +181,15 @@ final class WorkflowReruns {
                             && (job == null || job.state().terminal())) {
                 continue;
             }
-            boolean whole = isWhole(step, again);
+            boolean whole = isWhole(step, again, wholly);
+            if (!whole && step.outcome() == Outcome.COMPLETED) {
+                continue;
+            }
             if (job == null || refuses(progress.state(), step, whole).isPresent()) {
                 progress.setOutcome(run.id(), place, Outcome.BLOCKED);
             } else {
                 again.set(place);
+                wholly.set(place, whole);
                 waitAgain(progress, run, place, job, conditions, whole);
             }
         }
@@ -188,7 +204,11 @@ final class WorkflowReruns {
             boolean whole) {
         ClusterState state = progress.state();
         List<Condition> open = job.spec().dependencies().conditions();
-        if (!job.state().terminal() && open.containsAll(conditions)) {
+        if (!job.state().terminal()
+                && open.containsAll(conditions)
+                && !(whole
+                        && tasks(state, job)
+                                .anyMatch(task -> task.spec().dependencies().isNone()))) {
             return;
         }
         if (!job.state().terminal() && (job.tasks() != null || job.holds())) {
