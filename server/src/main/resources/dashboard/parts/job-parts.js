@@ -6,7 +6,7 @@ import { clockMark } from './marks.js';
 
 const MOST_ROWS = 200;
 const time = (text) => (text ? Date.parse(text) : 0);
-const words = (cause) => (cause ? cause.toLowerCase().replaceAll('_', ' ') : '');
+const words = (cause) => cause?.toLowerCase().replaceAll('_', ' ');
 
 export function attemptsTable(attempts) {
   return html`<table><thead><tr><th class="num">#</th><th>Placed</th><th class="num">Ran</th><th>Nodes</th><th>Ended by</th><th>Message</th></tr></thead>
@@ -48,7 +48,7 @@ export function workersTable(all) {
   return html`${large ? html`<p class="pager">${[...counts].map(([name, n]) => `${n} ${name}`).join(', ')}</p>` : ''}<table><thead><tr><th class="num">Rank</th><th>Node</th><th>GPUs</th><th>State</th><th class="num">Ran</th><th>Ended by</th></tr></thead>
     <tbody>${workers.slice(0, MOST_ROWS).map((w) => html`<tr>
       <td class="num">${w.role} ${w.rank}${member(w.memberNumber)}</td><td class="mono"><a href=${link('nodes', '', { q: w.node })}>${w.node}</a></td>
-      <td class="mono">${w.gpus.length ? w.gpus.join(',') : '–'}${w.milliEach && w.milliEach < 1000 ? ` (${w.milliEach / 1000})` : ''}</td>
+      <td class="mono">${w.gpus.join(',') || '–'}${w.milliEach && w.milliEach < 1000 ? ` (${w.milliEach / 1000})` : ''}</td>
       <td>${w.state.toLowerCase()}</td><td class="num">${w.startedAt ? between(time(w.startedAt), time(w.exitedAt)) : '–'}</td>
       <td class="clip" title=${w.message}>${words(w.cause)}${w.exitCode === null ? '' : ` code ${w.exitCode}`} <span class="muted">${w.message}</span></td></tr>`)}
     </tbody></table>${workers.length > MOST_ROWS ? html`<p class="pager muted">${MOST_ROWS} of ${workers.length} shown; <code class="mono">stoker job ID -o json</code> has all.</p>` : ''}`;

@@ -186,7 +186,7 @@ class JobScreen extends Part {
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
         ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}
       ${spec.image ? fact('Image', spec.image) : ''}
-      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt>${spec.roles[0]?.program ? spec.roles.map((r) => html`<dd class="mono">${r.name}: ${workloadText(r.program.workload ?? spec.workload)}</dd>`) : html`<dd class="mono">${workloadText(spec.workload)}</dd>`}</div>` : ''}
+      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt>${(spec.roles[0]?.program ? spec.roles : [{}]).map((role) => html`<dd class="mono">${role.name && `${role.name}: `}${workloadText(role.program?.workload ?? spec.workload)}</dd>`)}</div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
         <dd class="mono">stoker exec ${metadata.id}</dd><dd class="mono">stoker ssh ${metadata.id}</dd>${spec.ports.map((port, i) => forward(metadata.id, port, LOCAL_PORT + i))}</div>` : ''}
     </dl>${this.gpuTime(status.gpuSeconds)}</div>`;
@@ -226,8 +226,4 @@ function forward(id, port, local) {
   return html`<dd><span class="mono">stoker port-forward ${id} ${local}:${port}</span>, then open <a class="quiet-link" href=${url} target="_blank" rel="noreferrer">${url}</a></dd>`;
 }
 
-function workloadText(workload) {
-  if (workload.type === 'exec') return workload.argv.join(' ');
-  if (workload.type === 'script') return workload.text;
-  return [workload.executor, ...Object.entries(workload.parameters).map(([k, v]) => `${k}=${v}`)].join(' ');
-}
+const workloadText = (workload) => workload.text ?? (workload.argv ?? [workload.executor, ...Object.entries(workload.parameters).map(([k, v]) => `${k}=${v}`)]).join(' ');

@@ -59,6 +59,8 @@ public final class RoleJobs {
             JobFeature.JAX.reservedNames().forEach(variables::remove);
         }
         SortedMap<String, String> own = RolePrograms.variables(job.environment(), role.name());
+        // No check of a reserved variable looks at those of roles.
+        own.keySet().removeIf(name -> ReservedNames.setter(name).isPresent() && !name.equals(SetupCommand.VARIABLE) && !JobFeature.JAX.reservedNames().contains(name));
         own.keySet().forEach(name -> variables.remove(JobSpec.SECRET + name));
         variables.putAll(own);
 

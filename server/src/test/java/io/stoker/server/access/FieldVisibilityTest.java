@@ -1,5 +1,6 @@
 package io.stoker.server.access;
 
+import io.stoker.model.Role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
@@ -50,9 +51,7 @@ class FieldVisibilityTest {
 
     /// Valid values for the public fields of records that check theirs.
     private static final List<Record> VALID =
-            List.of(
-                    JOB,
-                    CheckpointReport.saved(1, "", 1, 1),
+            List.of( JOB.withRoles(List.of(new Role("all", 1, JOB.worker()))), CheckpointReport.saved(1, "", 1, 1),
                     ServiceSpec.of(JOB),
                     ServiceSpec.of(JOB).template(),
                     ServiceStatus.NEW,

@@ -1,5 +1,10 @@
 package io.stoker.simulator.whatif;
 
+import io.stoker.model.Role;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.stoker.model.capacity.WorkerRequest;
+import io.stoker.model.capacity.GpuRequest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -23,6 +28,7 @@ import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.StateImage;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.RoleProgramBuilder;
 import io.stoker.model.plan.GangPlacement;
 import io.stoker.model.plan.Plan;
 import io.stoker.model.policy.PolicySpec;
@@ -89,6 +95,29 @@ class WhatIfTest {
 
     private static Change policy(String key, String value) {
         return new Change.Policy(new TreeMap<>(Map.of(key, value)));
+    }
+
+    /// The server has no end of its own, and half of the GPU that the next job needs.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobEndsWithItsPrimaryRole(boolean running) {
+        var half = new WorkerRequest(new GpuRequest(1, 500, 0, List.of()), 0, 0);
+        JobSpec spec = JobSpec.builder("rl").workers(2)
+                .roles(List.of(new Role("server", 1, half), new Role("trainer", 1, half)))
+                .programs(List.of(RoleProgramBuilder.builder(Role.Program.OF_JOB).group(1).build(), RoleProgramBuilder.builder(Role.Program.OF_JOB).primary(true).build()))
+                .build();
+        long id = apply(new Command.SubmitJob(now, spec, Optional.empty())).subject();
+        runMillis.put(id, 100_000L);
+        if (running) {
+            var places = List.of(new Allocation(0, 0, 1, 500, 0, 0), new Allocation(1, 0, 1, 500, 0, 0));
+            apply(new Command.CommitPlan(now, new Plan(List.of(new GangPlacement(id, places)))));
+            places.forEach(one -> apply(new Command.ReportWorkerStarted(now, id, 1, one.rank())));
+        }
+        submit("next", 10);
+
+        Outlook outlook = new WhatIf(outset(Load.NONE), List.of()).asItIs();
+
+        assertThat(outlook.measures().get(Measure.QUEUE_EMPTY)).isBetween(100.0, 101.0);
     }
 
     /// 100 s and 10 s on one GPU: in turn they wait 0 and 100 s, the short one first 10 and 0 s.
