@@ -1,6 +1,8 @@
 package io.stoker.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// What tells one task of an array from the others.
 ///
@@ -48,5 +50,27 @@ public record ArrayTask(long arrayId, int index, int count, int least, int most,
     /// {@return how people call it, such as `12_7`}
     public String text() {
         return arrayId + "_" + index;
+    }
+
+    /// {@return the variables that tell a program which task it is}
+    ///
+    /// @param system `STOKER` or `SLURM`
+    public Map<String, String> variables(String system) {
+        var all = new TreeMap<String, String>();
+        all.put(system + "_ARRAY_JOB_ID", Long.toString(arrayId));
+        all.put(system + "_ARRAY_TASK_ID", Integer.toString(index));
+        all.put(system + "_ARRAY_TASK_COUNT", Integer.toString(count));
+        all.put(system + "_ARRAY_TASK_MIN", Integer.toString(least));
+        all.put(system + "_ARRAY_TASK_MAX", Integer.toString(most));
+        return all;
+    }
+
+    /// {@return the index of a task, or of the task that a job repeats; -1 for other jobs}
+    public static int indexOf(JobSpec job) {
+        if (job.task().isPresent()) {
+            return job.task().get().index();
+        }
+        String text = job.environment().getOrDefault("STOKER_ARRAY_TASK_ID", "");
+        return !text.isEmpty() && text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
     }
 }

@@ -96,6 +96,11 @@ public record InputRules(
                 byIndex.remove(one.jobId());
             }
         }
+        // A repeated job has inputs for which it does not wait.
+        var fulfilled = new TreeSet<>(job.inputs());
+        job.dependencies().endedJobs().forEach(fulfilled::remove);
+        of(job).optional().stream().filter(fulfilled::contains).forEach(optional::add);
+        of(job).byIndex().stream().filter(fulfilled::contains).forEach(byIndex::add);
         return InputRulesBuilder.builder(of(job))
                 .optional(List.copyOf(optional))
                 .byIndex(List.copyOf(byIndex))

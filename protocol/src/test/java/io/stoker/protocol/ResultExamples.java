@@ -12,6 +12,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.ReportTrial;
 import io.stoker.model.command.ResultCommand;
+import io.stoker.model.files.JobFiles;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
 import io.stoker.model.result.PartBuilder;
@@ -23,6 +24,7 @@ import io.stoker.model.search.TrialReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The results of jobs.
 final class ResultExamples {
@@ -31,7 +33,15 @@ final class ResultExamples {
     private static final Part.Seal SEAL = new Part.Seal("0a1b", 4, 5_000_000_000L);
 
     static final JobResult RESULT =
-            JobResult.empty(17, JobSpec.named("a"), 9)
+            JobResult.empty(
+                            17,
+                            JobSpec.named("a")
+                                    .withEnvironment(
+                                            new TreeMap<>(
+                                                    Map.of(
+                                                            JobFiles.UPLOAD,
+                                                            "sha256:" + "0f".repeat(32)))),
+                            9)
                     .withFiles(1, new Place(0, "nfs"), 0, List.of())
                     .withFiles(2, NODE, 1, List.of(new Part.Id(1, new Place(0, "nfs"))))
                     .withParts(part ->

@@ -74,11 +74,7 @@ public record SlurmVariables(
         }
         spec.task()
                 .ifPresent(task -> {
-                    all.put("SLURM_ARRAY_JOB_ID", Long.toString(task.arrayId()));
-                    all.put("SLURM_ARRAY_TASK_ID", Integer.toString(task.index()));
-                    all.put("SLURM_ARRAY_TASK_COUNT", Integer.toString(task.count()));
-                    all.put("SLURM_ARRAY_TASK_MIN", Integer.toString(task.least()));
-                    all.put("SLURM_ARRAY_TASK_MAX", Integer.toString(task.most()));
+                    all.putAll(task.variables("SLURM"));
                     all.put("SLURM_ARRAY_TASK_STEP", "1");
                 });
         return all;

@@ -222,16 +222,9 @@ public record WorkerEnvironment(
             variables.put("STOKER_ROLE_SIZE", Integer.toString(place.role().workers()));
         }
         RoleVariables.put(order, variables);
-variables.put("STOKER_TOPOLOGY_BLOCK", location.get().block());
+        variables.put("STOKER_TOPOLOGY_BLOCK", location.get().block());
         variables.put("STOKER_TOPOLOGY_RACK", location.get().rack());
-        spec.task()
-                .ifPresent(task -> {
-                    variables.put("STOKER_ARRAY_JOB_ID", Long.toString(task.arrayId()));
-                    variables.put("STOKER_ARRAY_TASK_ID", Integer.toString(task.index()));
-                    variables.put("STOKER_ARRAY_TASK_COUNT", Integer.toString(task.count()));
-                    variables.put("STOKER_ARRAY_TASK_MIN", Integer.toString(task.least()));
-                    variables.put("STOKER_ARRAY_TASK_MAX", Integer.toString(task.most()));
-                });
+        spec.task().ifPresent(task -> variables.putAll(task.variables("STOKER")));
         if (!apiUrl.isEmpty()) {
             variables.put("STOKER_API", apiUrl);
         }

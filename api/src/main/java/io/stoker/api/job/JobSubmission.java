@@ -20,6 +20,9 @@ public record JobSubmission(
         @Values({"training", "batch", "service", "Job", "Service"}) @Nullable String kind,
         @Nullable Metadata metadata,
         @Doc("the long form: the other keys, one level down") @Nullable Map<String, Object> spec,
+        @Doc("a job or task of yours, such as 12 or `12_3`, to repeat; the other keys change it")
+                @AnyOf({String.class, Long.class})
+                @Nullable Object from,
         @Nullable String name,
         @Nullable Map<String, String> labels,
         @Doc("a map of labels, or a text such as zone=a,!hostname=n3")

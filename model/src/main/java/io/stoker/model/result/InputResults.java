@@ -23,7 +23,7 @@ public record InputResults(List<Source> sources, boolean required) {
         InputRules rules = InputRules.of(reader);
         boolean required = !rules.optional().contains(input);
         boolean byIndex = rules.byIndex().contains(input);
-        int index = reader.task().map(ArrayTask::index).orElse(-1);
+        int index = byIndex ? ArrayTask.indexOf(reader) : -1;
         var sources = new ArrayList<Source>();
         results.filter(one -> mayRead(reader.user(), one.user()))
                 .filter(one -> !byIndex || one.arrayId() != input || one.index() == index)
@@ -49,7 +49,7 @@ public record InputResults(List<Source> sources, boolean required) {
     /// @param array the input's tasks, if it is a known array
     public static long narrowed(JobSpec reader, long input, Optional<ArrayRules> array) {
         return array.filter(_ -> InputRules.of(reader).byIndex().contains(input))
-                .flatMap(rules -> reader.task().map(task -> rules.placeOf(task.index())))
+                .map(rules -> rules.placeOf(ArrayTask.indexOf(reader)))
                 .filter(place -> place >= 0)
                 .map(place -> ArrayTask.numberOf(input, place))
                 .orElse(input);

@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.files.JobFiles;
 import io.stoker.model.identity.Resource;
 import io.stoker.model.identity.Subject;
 import java.util.ArrayList;
@@ -19,10 +20,17 @@ import java.util.stream.Stream;
 /// @param arrayId 0 unless it is a task
 /// @param index of a task in its array
 /// @param submittedAt tells the job from one with its number in a journal that was replaced
+/// @param upload the hash of the job's code, which stays with the files; empty without
 /// @param runs the oldest first
 @RecordBuilder
 public record JobResult(
-        long jobId, long arrayId, int index, String user, long submittedAt, List<RunResult> runs)
+        long jobId,
+        long arrayId,
+        int index,
+        String user,
+        long submittedAt,
+        String upload,
+        List<RunResult> runs)
         implements Resource {
 
     public static final String KIND = "job-result";
@@ -42,6 +50,7 @@ public record JobResult(
                 job.task().map(ArrayTask::index).orElse(0),
                 job.user(),
                 submittedAt,
+                JobFiles.upload(job).orElse(""),
                 List.of(new RunResult(1, 1, RunResult.Outcome.OPEN, List.of())));
     }
 

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -63,6 +64,7 @@ public final class UploadStore {
     private final Path root;
     private final Limits limits;
     private final Supplier<Optional<Set<Key>>> needed;
+    private final Supplier<Set<Key>> ofResults;
     private final Set<Set<Path>> pins = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Path, Long> usedBytes = new HashMap<>();
 
@@ -82,6 +84,17 @@ public final class UploadStore {
     /// @param root made with the first upload
     /// @param needed the uploads that must stay; empty while that is not known
     public UploadStore(Path root, Limits limits, Supplier<Optional<Set<Key>>> needed) {
+        this(root, limits, needed, Set::of);
+    }
+
+    /// @param ofResults the uploads that stay however old they are, unless the store is full and no
+    ///   other can go. Otherwise old results would keep everybody from submitting
+    public UploadStore(
+            Path root,
+            Limits limits,
+            Supplier<Optional<Set<Key>>> needed,
+            Supplier<Set<Key>> ofResults) {
+        this.ofResults = ofResults;
         this.root = root;
         this.limits = limits;
         this.needed = needed;
@@ -140,6 +153,13 @@ public final class UploadStore {
 
     /// {@return the files of an upload, its list last; none unless all are here and intact}
     public List<Path> filesOf(Key key) throws IOException {
+        return filesOf(key, new HashSet<>());
+    }
+
+    /// The same for one of many uploads, which share most of their chunks.
+    ///
+    /// @param checked the files that were found intact; it adds to them
+    public List<Path> filesOf(Key key, Set<Path> checked) throws IOException {
         if (!Files.exists(list(key))) {
             return List.of();
         }
@@ -147,9 +167,10 @@ public final class UploadStore {
         files.add(list(key));
         try {
             for (Path file : files) {
-                if (!intact(file)) {
+                if (!checked.contains(file) && !intact(file)) {
                     return List.of();
                 }
+                checked.add(file);
             }
             return files;
         } catch (IOException missingOrUnreadable) {
@@ -278,6 +299,7 @@ public final class UploadStore {
     private List<Item<Path>> uploads(List<Path> folders) throws IOException {
         long before = System.currentTimeMillis() - ClockSteps.SYSTEM.extend(MIN_KEEP_MILLIS);
         List<Item<Path>> uploads = new ArrayList<>();
+        Set<Path> kept = listsOfResults();
         for (Path folder : folders) {
             Map<Path, Long> sizes = new HashMap<>();
             files(folder).forEach(file -> sizes.put(file, bytes(file)));
@@ -286,7 +308,10 @@ public final class UploadStore {
                     Map<Path, Long> blocks = new HashMap<>(Map.of(file, bytes(file)));
                     chunks(file).forEach(chunk -> blocks.put(chunk, sizes.getOrDefault(chunk, 0L)));
                     long usedAt = file.toFile().lastModified();
-                    Kind kind = usedAt > before ? Kind.PINNED : Kind.CACHE;
+                    Kind kind =
+                            usedAt > before
+                                    ? Kind.PINNED
+                                    : kept.contains(file) ? Kind.RESULT : Kind.CACHE;
                     uploads.add(new Item<>(file, folder.toString(), kind, usedAt, blocks));
                 }
             }
@@ -294,6 +319,10 @@ public final class UploadStore {
             uploads.add(new Item<>(folder, folder.toString(), Kind.PINNED, 0, sizes));
         }
         return uploads;
+    }
+
+    private Set<Path> listsOfResults() {
+        return ofResults.get().stream().map(this::list).collect(Collectors.toSet());
     }
 
     private long allBytes() {
@@ -332,7 +361,7 @@ public final class UploadStore {
             return;
         }
         Optional<Set<Key>> known = needed.get();
-        Set<Path> stay = new HashSet<>();
+        Set<Path> stay = new HashSet<>(listsOfResults());
         pins.forEach(stay::addAll);
         for (Key key : known.orElse(Set.of())) {
             touch(key);

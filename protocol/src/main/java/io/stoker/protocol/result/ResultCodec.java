@@ -123,7 +123,8 @@ public final class ResultCodec {
                         .setArrayId(result.arrayId())
                         .setIndex(result.index())
                         .setUser(result.user())
-                        .setSubmittedAt(result.submittedAt());
+                        .setSubmittedAt(result.submittedAt())
+                        .setUpload(result.upload());
         for (RunResult run : result.runs()) {
             record.addRunsBuilder()
                     .setNumber(run.number())
@@ -141,6 +142,7 @@ public final class ResultCodec {
                 record.getIndex(),
                 record.getUser(),
                 record.getSubmittedAt(),
+                record.getUpload(),
                 record.getRunsList().stream()
                         .map(run ->
                                 new RunResult(

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -211,6 +212,33 @@ class UploadStoreTest {
         store.sweep(UploadStore.KEEP_MILLIS);
 
         assertThat(store.filesOf(key)).isNotEmpty();
+    }
+
+    @Test
+    void theCodeOfAResultStaysAtAnyAgeAndGoesLastInAFullStore() throws IOException {
+        var ofResults = new HashSet<UploadStore.Key>();
+        var store = new UploadStore(folder, store().limits(), () -> needed, () -> ofResults);
+        UploadStore.Key code = send(store, "ada", random(1, 6)).key();
+        ofResults.add(code);
+        age(100 * UploadStore.KEEP_MILLIS);
+        UploadStore.Key unused = send(store, "ada", random(2, 6)).key();
+        age(2 * UploadStore.MIN_KEEP_MILLIS);
+
+        store.sweep(UploadStore.KEEP_MILLIS);
+        send(store, "ada", random(3, 6));
+
+        assertThat(store.filesOf(code)).isNotEmpty();
+        assertThat(store.filesOf(unused)).isEmpty();
+
+        send(store, "ada", random(4, 6));
+
+        assertThat(store.filesOf(code)).isEmpty();
+    }
+
+    private void age(long millis) throws IOException {
+        for (Path file : files()) {
+            file.toFile().setLastModified(file.toFile().lastModified() - millis);
+        }
     }
 
     @Test

@@ -111,10 +111,26 @@ final class JobFileEdit {
 
     /// @throws IllegalArgumentException that says what is wrong with the text
     JobSpec edited(String text, JobFile.Defaults defaults) {
+        return edited(tree(text), defaults);
+    }
+
+    /// Keys have values that no job can have.
+    static final class WrongKeys extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        final transient List<FileProblem> problems;
+
+        WrongKeys(List<FileProblem> problems) {
+            super(text(problems.getFirst()));
+            this.problems = problems;
+        }
+    }
+
+    JobSpec edited(Tree.Entries all, JobFile.Defaults defaults) {
         var known = new ArrayList<FileProblem>();
         JobSpec shown = read(tree(), defaults, known);
         var problems = new ArrayList<FileProblem>();
-        Tree.Entries all = tree(text);
+
         boolean apart = optionImage(job).isPresent();
         var keys =
                 new Tree.Entries(
@@ -129,10 +145,10 @@ final class JobFileEdit {
                         || one.pointer().equals("/idleTimeout")
                                 && Interactive.of(printed.labels()).idleMillis() > 0);
         // What a file could not have said in the first place is not the program's fault.
-        var wrong = new ArrayList<>(problems.stream().map(JobFileEdit::text).toList());
-        wrong.removeAll(known.stream().map(JobFileEdit::text).toList());
-        if (!wrong.isEmpty()) {
-            throw new IllegalArgumentException(wrong.getFirst());
+        List<String> tolerated = known.stream().map(JobFileEdit::text).toList();
+        problems.removeIf(one -> tolerated.contains(text(one)));
+        if (!problems.isEmpty()) {
+            throw new WrongKeys(problems);
         }
         if (!printed.user().equals(job.user())) {
             throw new IllegalArgumentException(

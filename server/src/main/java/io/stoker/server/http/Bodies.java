@@ -70,7 +70,8 @@ public final class Bodies {
         };
     }
 
-    private static JobFile.Defaults defaults(Request request, long now, Views views) {
+    /// {@return the same for the submitter of a request}
+    public static JobFile.Defaults defaults(Request request, long now, Views views) {
         return defaults(Callers.submitter(request), now, views).withZone(() -> zone(request));
     }
 

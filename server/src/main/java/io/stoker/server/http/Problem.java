@@ -62,7 +62,7 @@ public record Problem(
     }
 
     /// {@return what a body's problems amount to; the first decides the code}
-    static Problem ofFields(List<FileProblem> all) {
+    public static Problem ofFields(List<FileProblem> all) {
         List<FileProblem> problems = FileProblem.brief(all);
         FileProblem first = problems.getFirst();
         StringBuilder detail = new StringBuilder();

@@ -65,7 +65,7 @@ public record ResultViews(Views views) {
     }
 
     /// {@return what a job gets as one of its inputs}
-    InputResults input(JobSpec reader, long input) {
+    public InputResults input(JobSpec reader, long input) {
         Optional<JobImage> named = views.anyJob(input);
         long id = InputResults.narrowed(reader, input, named.flatMap(job -> job.spec().array()));
         int tasks =

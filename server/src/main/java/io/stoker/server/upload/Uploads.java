@@ -4,6 +4,8 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.image.WorkerImage;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.NamedResult;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.UploadStore;
@@ -50,13 +52,18 @@ public final class Uploads implements AutoCloseable {
     private final OtherControllers others;
     private final Semaphore sending = new Semaphore(MAX_SENDING, true);
 
+    /// It is fetched once after the start, so that what a full store deletes does not return. The
+    /// sweeper's thread owns this.
+    private boolean hasCodeOfResults;
+
     public Uploads(Path folder, Controller controller, OtherControllers others) {
         this.controller = controller;
         this.others = others;
         this.inputs = new InputRelay(controller);
         this.results = new ResultRelay(controller);
         this.owner = new UploadOwner(folder);
-        this.store = new UploadStore(folder, UploadStore.Limits.DEFAULT, this::needed);
+        this.store =
+                new UploadStore(folder, UploadStore.Limits.DEFAULT, this::needed, this::ofResults);
         this.sweeper = Thread.startVirtualThread(this::sweep);
     }
 
@@ -82,7 +89,15 @@ public final class Uploads implements AutoCloseable {
                     failed.toString());
             return Optional.empty();
         }
-        return Optional.of(NeededUploads.of(views));
+        var needed = new HashSet<>(NeededUploads.of(views));
+        needed.addAll(
+                NeededUploads.ofResults(views.resources(NamedResult.KIND, NamedResult.class)));
+        return Optional.of(needed);
+    }
+
+    private Set<UploadStore.Key> ofResults() {
+        return NeededUploads.ofResults(
+                controller.views().resources(JobResult.KIND, JobResult.class));
     }
 
     private void sweep() {
@@ -119,6 +134,14 @@ public final class Uploads implements AutoCloseable {
             if (!Files.exists(store.list(key)) && !unavailable.contains(key)) {
                 done &= fetch(key, unavailable);
             }
+        }
+        if (done && !hasCodeOfResults && controller.members().several()) {
+            for (UploadStore.Key key : ofResults()) {
+                if (done && !Files.exists(store.list(key)) && !unavailable.contains(key)) {
+                    done = fetch(key, unavailable);
+                }
+            }
+            hasCodeOfResults = done;
         }
         return done;
     }

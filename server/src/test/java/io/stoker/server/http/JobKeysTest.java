@@ -83,7 +83,8 @@ class JobKeysTest {
         List<String> keys =
                 Stream.of(JobSubmission.class.getRecordComponents())
                         .map(one -> one.getName().replaceFirst("_$", ""))
-                        .filter(key -> !List.of("apiVersion", "metadata", "spec").contains(key))
+                        .filter(key ->
+                                !List.of("apiVersion", "metadata", "spec", "from").contains(key))
                         .toList();
 
         assertThat(rows()).extracting(Row::key).hasSameElementsAs(keys);

@@ -18,6 +18,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
+import io.stoker.cli.verb.files.LocalFiles;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.service.ServiceVerb;
 import io.stoker.cli.verb.workflow.WorkflowVerb;
@@ -33,7 +34,9 @@ import io.stoker.spec.text.ShellText;
 import io.stoker.spec.text.Umask;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -50,6 +53,7 @@ public final class SubmitVerb extends NamedVerb {
                         "stoker submit job.yaml --workers 8 --priority high --time 2h",
                         "stoker submit job.yaml --dependency afterok:12:13,afterany:14",
                         "stoker submit job.yaml --array 0-99%8",
+                        "stoker submit --from 12 -e LR=2   # job 12 again, with one change",
                         "stoker submit workflow.yaml   # a file with `jobs`: all or none",
                         "stoker submit train.sh -- --epochs 3   # a script for Slurm, with its #SBATCH lines",
                         "stoker submit train.sh --explain",
@@ -71,6 +75,11 @@ public final class SubmitVerb extends NamedVerb {
                 "[FILE]",
                 "A job file (YAML or JSON), or a script that begins with #!, with its arguments; - reads standard input.");
         JobRequest.declare(spec);
+        Options.text(
+                spec,
+                "JOB",
+                "Repeat a job or task with its code, settings and inputs; other options change them.",
+                "--from");
         Options.text(
                 spec, "PERCENT", "Share of requests for a service's new revision.", "--canary");
         Options.flag(
@@ -111,7 +120,10 @@ public final class SubmitVerb extends NamedVerb {
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
-        JobRequest request = request(arguments, session);
+        JobRequest request =
+                arguments.has("--from")
+                        ? repeated(arguments, session)
+                        : request(arguments, session);
         if (arguments.has("--explain")) {
             return ScriptNotes.explain(request, session);
         }
@@ -242,6 +254,37 @@ public final class SubmitVerb extends NamedVerb {
                                             : "Replaced the schedule ";
             session.out().println(made + name + ". " + ScheduleVerb.nextTimes(schedule));
         }
+    }
+
+    /// The controller applies the options, and a command or a file of keys, to the earlier job.
+    private static JobRequest repeated(Arguments arguments, Session session) {
+        if (ClusterOption.value(arguments, session).filter("any"::equals).isPresent()) {
+            throw CliFailure.usage(
+                    "--from: expected the cluster that has the job, found --cluster any");
+        }
+        Json from = Json.of(arguments.text("--from").orElseThrow());
+        if (!arguments.positionals().isEmpty()) {
+            JobRequest file = request(arguments, session);
+            if (file.script().isPresent()) {
+                throw CliFailure.usage(
+                        "--from: expected options, a command or a job file with it, found a script; submit the script alone");
+            }
+            return JobRequest.ofKeys(
+                            new SubmittedFile(file.origin(), file.body()).json().fields(),
+                            arguments,
+                            session)
+                    .with("from", from);
+        }
+        Map<String, Json> keys = new LinkedHashMap<>(Map.of("from", from));
+        if (!arguments.command().isEmpty()) {
+            keys.put(
+                    "run",
+                    new Json.Arr(
+                            arguments.command().stream()
+                                    .map(word -> Json.of(LocalFiles.argument(word, session)))
+                                    .toList()));
+        }
+        return JobRequest.ofKeys(keys, arguments, session);
     }
 
     static JobRequest request(Arguments arguments, Session session) {

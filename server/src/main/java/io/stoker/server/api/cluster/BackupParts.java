@@ -17,12 +17,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,11 +93,17 @@ public final class BackupParts {
             }
         }
         int missing = 0;
+        var checked = new HashSet<Path>();
+        var uploads = new LinkedHashSet<Path>();
         for (UploadStore.Key key : NeededUploads.of(image)) {
-            List<Path> upload = store(data).filesOf(key);
+            List<Path> upload = store(data).filesOf(key, checked);
             missing += upload.isEmpty() ? 1 : 0;
-            files.addAll(upload);
+            uploads.addAll(upload);
         }
+        for (UploadStore.Key key : NeededUploads.ofResults(image)) {
+            uploads.addAll(store(data).filesOf(key, checked));
+        }
+        files.addAll(uploads);
         if (missing > 0) {
             lacks.add(
                     Plural.of(missing, "upload")
@@ -162,16 +171,24 @@ public final class BackupParts {
     /// {@return a line for each part, also for those that are absent}
     public static List<String> describe(StateImage image, Backup.Contents contents) {
         Set<UploadStore.Key> needed = NeededUploads.of(image);
+        Predicate<UploadStore.Key> included =
+                key -> contents.files().containsKey(store(Path.of("")).list(key).toString());
         List<String> missing =
                 needed.stream()
-                        .filter(key ->
-                                !contents.files()
-                                        .containsKey(store(Path.of("")).list(key).toString()))
+                        .filter(included.negate())
                         .map(UploadStore.Key::user)
                         .sorted()
                         .toList();
         String uploads =
-                "%d (%s)".formatted(needed.size() - missing.size(), size(bytes(contents, UPLOADS)));
+                "%d (%s)"
+                        .formatted(
+                                Stream.concat(
+                                                needed.stream(),
+                                                NeededUploads.ofResults(image).stream())
+                                        .distinct()
+                                        .filter(included)
+                                        .count(),
+                                size(bytes(contents, UPLOADS)));
         if (!missing.isEmpty()) {
             uploads +=
                     "; %d MISSING, so jobs of %s would fail after a restore"

@@ -35,6 +35,7 @@ import io.stoker.model.event.Event;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.image.JobImage;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.admit.RepeatedJob;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
@@ -79,6 +80,7 @@ public final class JobRoutes implements ResourceApi {
 
     private final Asking asking;
     private final JobRequeues requeues;
+    private final RepeatedJob repeated;
     private final ServiceRoutes services;
     private final Controller controller;
     private final Views views;
@@ -98,6 +100,7 @@ public final class JobRoutes implements ResourceApi {
         this.turns = turns;
         this.services = services;
         this.requeues = new JobRequeues(asking, uploads);
+        this.repeated = new RepeatedJob(asking.controller(), uploads);
         this.events = events;
         this.asking = asking;
         this.controller = asking.controller();
@@ -328,6 +331,11 @@ public final class JobRoutes implements ResourceApi {
     private Reply submit(Request request) {
         long now = controller.now();
         Tree body = Bodies.tree(request);
+        if (RepeatedJob.source(body).orElse(null) instanceof String earlier) {
+            return submitOne(
+                    request,
+                    repeated.of(job(JobNumbers.of(earlier, views)), (Tree.Entries) body, request));
+        }
         if (WorkflowFile.isWorkflow(body)) {
             return new WorkflowRoutes(asking).submit(request, body);
         }
@@ -338,7 +346,12 @@ public final class JobRoutes implements ResourceApi {
         if (file.schedule().isPresent()) {
             return new ScheduleRoutes(asking).submit(request, file.schedule().get());
         }
-        AdmittedCommand admitted = admit(request, file.spec());
+        return submitOne(request, file.spec());
+    }
+
+    private Reply submitOne(Request request, JobSpec written) {
+        long now = controller.now();
+        AdmittedCommand admitted = admit(request, written);
         if (request.query().flag("dryRun")) {
             JobSpec spec = admitted.firstJob();
             asking.dryRun(admitted.dryRun());
