@@ -176,7 +176,8 @@ final class Machine {
                         ? order.spec().time().expectedMillis()
                         : 20 + (long) draws.exponential(mean);
         boolean serves = !RolePrograms.isAwaited(order.spec(), order.gang().rankOf(key.rank()));
-        WorkerExit drawn = draws.happens(serves ? 0.5 : 0.9)
+        WorkerExit drawn =
+                draws.happens(serves ? 0.5 : 0.9)
                         ? WorkerExit.SUCCESS
                         : draws.happens(0.3)
                                 ? new WorkerExit(137, Cause.OUT_OF_MEMORY, "out of memory")
@@ -188,7 +189,9 @@ final class Machine {
             runMillis += REPLACING_RUN_MILLIS;
         }
         // Most servers end only when they are stopped.
-        if (!serves || exit.cause() != Cause.SUCCESS || draws.happens(0.2)) { kernel.after(runMillis, () -> end(work, exit)); }
+        if (!serves || exit.cause() != Cause.SUCCESS || draws.happens(0.2)) {
+            kernel.after(runMillis, () -> end(work, exit));
+        }
     }
 
     /// Tells a worker a stage of its stop.

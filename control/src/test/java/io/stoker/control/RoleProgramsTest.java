@@ -18,41 +18,65 @@ import io.stoker.model.worker.Replacement;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-/// Two servers with one GPU each, ranks 0 and 1, beside a primary trainer of two workers with two GPUs each.
+
+/// Two servers with one GPU each, ranks 0 and 1, beside a primary trainer of two workers with two
+/// GPUs each.
 class RoleProgramsTest {
     private static final WorkerExit KILLED = WorkerExit.ofCode(137);
-    private static final Role.Program SERVER = program("serve").ports(List.of("http")).group(1).build();
+    private static final Role.Program SERVER =
+            program("serve").ports(List.of("http")).group(1).build();
     private static final Role.Program TRAINER = program("train").primary(true).build();
 
     private Theatre t = new Theatre();
     private long id;
 
     private static RoleProgramBuilder program(String name) {
-        return RoleProgramBuilder.builder(Role.Program.OF_JOB).run(Optional.of(new Workload.Exec(List.of(name))));
+        return RoleProgramBuilder.builder(Role.Program.OF_JOB)
+                .run(Optional.of(new Workload.Exec(List.of(name))));
     }
 
     private void run(Role.Program server, Role.Program trainer) {
         List.of("a", "b").forEach(name -> t.joinReal(name, 1, 0));
         List.of("c", "d").forEach(name -> t.joinReal(name, 2, 0));
-        id = t.submit(JobSpec.builder("rl")
-                .workload(new Workload.Exec(List.of("train")))
-                .workers(4)
-                .roles(List.of(new Role("server", 2, WorkerRequest.gpus(1)), new Role("trainer", 2, WorkerRequest.gpus(2))))
-                .programs(List.of(server, trainer))
-                .build());
+        id =
+                t.submit(
+                        JobSpec.builder("rl")
+                                .workload(new Workload.Exec(List.of("train")))
+                                .workers(4)
+                                .roles(
+                                        List.of(
+                                                new Role("server", 2, WorkerRequest.gpus(1)),
+                                                new Role("trainer", 2, WorkerRequest.gpus(2))))
+                                .programs(List.of(server, trainer))
+                                .build());
         t.startAll(id);
     }
 
     private Order.StartWorker startOf(int member) {
-        return t.ordersOf(Order.StartWorker.class).stream().filter(one -> one.allocation().rank() == member).toList().getLast();
+        return t.ordersOf(Order.StartWorker.class).stream()
+                .filter(one -> one.allocation().rank() == member)
+                .toList()
+                .getLast();
     }
 
     private List<String> serversKnownTo(int member) {
-        return t.ordersOf(Order.TellGang.class).stream().filter(one -> one.rank() == member).toList().getLast().gang().membership().addresses().stream().map(Membership.Address::text).toList();
+        return t.ordersOf(Order.TellGang.class).stream()
+                .filter(one -> one.rank() == member)
+                .toList()
+                .getLast()
+                .gang()
+                .membership()
+                .addresses()
+                .stream()
+                .map(Membership.Address::text)
+                .toList();
     }
 
     private List<Integer> stopped() {
-        return t.ordersOf(Order.StopWorker.class).stream().map(Order.StopWorker::rank).distinct().toList();
+        return t.ordersOf(Order.StopWorker.class).stream()
+                .map(Order.StopWorker::rank)
+                .distinct()
+                .toList();
     }
 
     private void starts(int member) {
@@ -70,7 +94,11 @@ class RoleProgramsTest {
         Order.Gang trainers = startOf(3).gang();
         assertThat(trainers.ranks()).containsExactly(2, 3);
         assertThat(trainers.masterPort()).isNotEqualTo(startOf(1).gang().masterPort());
-        assertThat(trainers.membership().addresses()).extracting(Membership.Address::port).hasSize(2).doesNotHaveDuplicates().doesNotContain(trainers.masterPort());
+        assertThat(trainers.membership().addresses())
+                .extracting(Membership.Address::port)
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .doesNotContain(trainers.masterPort());
     }
 
     @Test
@@ -105,7 +133,10 @@ class RoleProgramsTest {
     @Test
     void aKilledServerRestartsAloneAtItsAddress() {
         run(SERVER, TRAINER);
-        List<String> before = startOf(2).gang().membership().addresses().stream().map(Membership.Address::text).toList();
+        List<String> before =
+                startOf(2).gang().membership().addresses().stream()
+                        .map(Membership.Address::text)
+                        .toList();
         t.pass(10_000);
 
         t.exit(id, 0, KILLED);
@@ -115,7 +146,9 @@ class RoleProgramsTest {
         assertThat(stopped()).isEmpty();
         assertThat(startOf(4).gang().rankOf(4)).isZero();
         assertThat(serversKnownTo(2)).isEqualTo(before);
-        assertThat(t.job(id).attempts().getFirst().roster().closed()).extracting(Replacement::lostGpuMillis).containsExactly(2_000L);
+        assertThat(t.job(id).attempts().getFirst().roster().closed())
+                .extracting(Replacement::lostGpuMillis)
+                .containsExactly(2_000L);
     }
 
     @Test

@@ -87,7 +87,11 @@ public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
         if (roles.isEmpty() && !elastic) {
             return;
         }
-        long sizes = Role.withoutOwnRun(roles, programs).stream().map(role -> role.worker().gpus().count()).distinct().count();
+        long sizes =
+                Role.withoutOwnRun(roles, programs).stream()
+                        .map(role -> role.worker().gpus().count())
+                        .distinct()
+                        .count();
         if (launcher == Launcher.RANKS && ranksPerWorker == 0 && sizes > 1) {
             throw new IllegalArgumentException(
                     "ranksPerWorker: expected a number, because roles have different numbers of GPUs, found none");

@@ -48,7 +48,13 @@ public record Role(String name, int workers, WorkerRequest worker) {
         /// A role that differs from its job only in what its workers need.
         public static final Program OF_JOB =
                 new Program(
-                        Optional.empty(), Optional.empty(), "", List.of(), Optional.empty(), 0, false);
+                        Optional.empty(),
+                        Optional.empty(),
+                        "",
+                        List.of(),
+                        Optional.empty(),
+                        0,
+                        false);
 
         public Program {
             ports = List.copyOf(ports);

@@ -64,7 +64,9 @@ final class LocalPeers {
     /// {@return the mask of the GPUs that the job may hold here while this worker runs}
     long reach(WorkerKey key, Order.StartWorker order) {
         // The gang of a role names only its own workers, but weights may go to another role's GPUs.
-if (order.spec().elastic().active() || order.gang().membership().hasRoles() || WorkerRetries.of(order.spec()).isPresent()) {
+        if (order.spec().elastic().active()
+                || order.gang().membership().hasRoles()
+                || WorkerRetries.of(order.spec()).isPresent()) {
             return -1;
         }
         long mask = order.allocation().gpuMask();

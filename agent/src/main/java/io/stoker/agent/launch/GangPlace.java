@@ -24,7 +24,8 @@ public record GangPlace(
         int localWorkers,
         int nodePlace,
         List<String> nodes,
-        RolePlace role, RolePlace span) {
+        RolePlace role,
+        RolePlace span) {
 
     /// Where a worker is among those of its role. A gang without roles is of one role without a
     /// name, as PyTorch has it.
@@ -55,7 +56,15 @@ public record GangPlace(
         if (place >= gang.size()) {
             int workers = Math.max(order.spec().workers(), place + 1);
             RolePlace role = RolePlace.of(order.spec().roles(), place, workers);
-            return new GangPlace(place, workers, 0, 1, 0, List.of(nodeName), role, spanOf(order.spec(), place, workers));
+            return new GangPlace(
+                    place,
+                    workers,
+                    0,
+                    1,
+                    0,
+                    List.of(nodeName),
+                    role,
+                    spanOf(order.spec(), place, workers));
         }
         String mine = gang.get(place);
         List<String> nodes = List.copyOf(new LinkedHashSet<>(gang));
@@ -70,12 +79,16 @@ public record GangPlace(
                 localWorkers,
                 nodes.indexOf(mine),
                 nodes,
-                RolePlace.of(order.spec().roles(), rank, width), spanOf(order.spec(), rank, width));
+                RolePlace.of(order.spec().roles(), rank, width),
+                spanOf(order.spec(), rank, width));
     }
 
     private static RolePlace spanOf(JobSpec job, int rank, int workers) {
         return job.programs().isEmpty()
                 ? new RolePlace("", rank, workers)
-                : new RolePlace("", RolePrograms.inSpanBelow(job, rank, rank), RolePrograms.inSpanBelow(job, rank, workers));
+                : new RolePlace(
+                        "",
+                        RolePrograms.inSpanBelow(job, rank, rank),
+                        RolePrograms.inSpanBelow(job, rank, workers));
     }
 }

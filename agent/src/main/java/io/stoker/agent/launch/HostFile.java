@@ -7,7 +7,6 @@ import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,12 @@ public final class HostFile {
         List<Membership.Peer> peers = order.gang().membership().peers();
         Map<String, Integer> slots = new LinkedHashMap<>();
         for (int i = 0; i < hosts.size(); i++) {
-            int gpus = job.roles().isEmpty() ? order.allocation().gpuCount() : job.workerOf(peers.isEmpty() ? i : peers.get(i).rank()).gpus().count();
+            int gpus =
+                    job.roles().isEmpty()
+                            ? order.allocation().gpuCount()
+                            : job.workerOf(peers.isEmpty() ? i : peers.get(i).rank())
+                                    .gpus()
+                                    .count();
             slots.merge(
                     hosts.get(i),
                     gpus == 0 || MpiJob.is(job) ? job.launch().ranks(gpus) : gpus,

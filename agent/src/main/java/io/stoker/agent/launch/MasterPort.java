@@ -23,7 +23,9 @@ public final class MasterPort {
         }
 
         Taken(int port, String name) {
-            super("port %d, the job's %s, is used by another program on this node; the next attempt gets another port".formatted(port, name));
+            super(
+                    "port %d, the job's %s, is used by another program on this node; the next attempt gets another port"
+                            .formatted(port, name));
         }
     }
 

@@ -6,6 +6,7 @@ import io.stoker.model.worker.Order;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+
 /// The variables by which a worker finds the ports of its job's roles.
 public final class RoleVariables {
     private RoleVariables() {}
@@ -15,10 +16,20 @@ public final class RoleVariables {
             return;
         }
         int member = order.allocation().rank();
-        order.gang().membership().peers().stream().filter(peer -> peer.member() == member).forEach(peer -> variables.put("STOKER_HOST", peer.address()));
-        order.gang().membership().addressesByRole().forEach((role, ports) ->
-                ports.forEach((name, addresses) ->
-                        variables.put("STOKER_ADDRESS_%s_%s".formatted(RolePrograms.inVariable(role), name.toUpperCase(Locale.ROOT)), String.join(",", addresses))));
+        order.gang().membership().peers().stream()
+                .filter(peer -> peer.member() == member)
+                .forEach(peer -> variables.put("STOKER_HOST", peer.address()));
+        order.gang()
+                .membership()
+                .addressesByRole()
+                .forEach((role, ports) ->
+                        ports.forEach((name, addresses) ->
+                                variables.put(
+                                        "STOKER_ADDRESS_%s_%s"
+                                                .formatted(
+                                                        RolePrograms.inVariable(role),
+                                                        name.toUpperCase(Locale.ROOT)),
+                                        String.join(",", addresses))));
     }
 
     /// {@return the port that the other workers were told for one of this worker's names}

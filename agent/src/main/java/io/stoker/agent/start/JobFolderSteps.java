@@ -114,7 +114,8 @@ final class JobFolderSteps {
             directories.deletions().explain(own).ifPresent(directory::explain);
             launch.variables.put("STOKER_OUTPUT_DIR", directories.create(own).toString());
             ResultRules results = order.spec().results();
-            OutputPromise.of(results, own, launch.rank(), RolePrograms.leadRank(launch.job())).write(directory);
+            OutputPromise.of(results, own, launch.rank(), RolePrograms.leadRank(launch.job()))
+                    .write(directory);
             new BesideCode(directory)
                     .note(
                             PartFolder.of(directories, order),

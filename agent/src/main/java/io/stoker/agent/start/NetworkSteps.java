@@ -96,7 +96,8 @@ final class NetworkSteps {
 
         private static boolean maySpanNodes(Order.StartWorker order) {
             return order.gang().nodes().stream().distinct().count() > 1
-                    || order.spec().elastic().active() || order.gang().membership().hasRoles()
+                    || order.spec().elastic().active()
+                    || order.gang().membership().hasRoles()
                     || WorkerRetries.of(order.spec()).isPresent();
         }
 

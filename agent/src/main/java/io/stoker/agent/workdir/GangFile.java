@@ -103,12 +103,15 @@ public final class GangFile {
         WorkerDirectory directory = WorkerDirectory.of(workers, key);
         Files.writeString(directory.knownGang(), json(gang, key.rank()));
         if (!gang.membership().peers().isEmpty()) {
-            directory.replaceableRank(gang.membership().hasRoles() ? gang.placeOf(key.rank()) : gang.rankOf(key.rank()));
+            directory.replaceableRank(
+                    gang.membership().hasRoles()
+                            ? gang.placeOf(key.rank())
+                            : gang.rankOf(key.rank()));
         }
     }
 
     private static String json(Order.Gang gang, int rank) {
-        
+
         String members =
                 IntStream.range(0, gang.nodes().size())
                         .map(place -> gang.ranks().isEmpty() ? place : gang.ranks().get(place))
@@ -119,7 +122,9 @@ public final class GangFile {
                         gang.placeOf(rank),
                         gang.nodes().size(),
                         rank,
-                        members, array(gang.nodes()), gang.masterAddress(),
+                        members,
+                        array(gang.nodes()),
+                        gang.masterAddress(),
                         gang.masterPort(),
                         json(gang.membership()));
     }
@@ -130,7 +135,9 @@ public final class GangFile {
             return generation;
         }
         if (membership.hasRoles()) {
-            return generation + ",\"addresses\":" + object(membership.addressesByRole(), ports -> object(ports, GangFile::array));
+            return generation
+                    + ",\"addresses\":"
+                    + object(membership.addressesByRole(), ports -> object(ports, GangFile::array));
         }
         return "%s,\"minWorkers\":%d,\"group\":%d,\"finishing\":%b,\"peers\":[%s]"
                 .formatted(
@@ -149,7 +156,6 @@ public final class GangFile {
                         peer.member(), peer.rank(), peer.address(), peer.port(), peer.replaces());
     }
 
-
     private static <T> String object(Map<String, T> entries, Function<T, String> value) {
         return entries.entrySet().stream()
                 .map(one -> "\"" + one.getKey() + "\":" + value.apply(one.getValue()))
@@ -157,7 +163,8 @@ public final class GangFile {
     }
 
     private static String array(List<String> texts) {
-        return texts.stream().map(text -> "\"" + text + "\"").collect(Collectors.joining(",", "[", "]"));
+        return texts.stream()
+                .map(text -> "\"" + text + "\"")
+                .collect(Collectors.joining(",", "[", "]"));
     }
-
 }

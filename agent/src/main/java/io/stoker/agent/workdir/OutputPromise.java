@@ -44,8 +44,8 @@ public record OutputPromise(Path folder, List<String> paths) {
     /// {@return what one worker has to see to}
     ///
     /// @param rank its place in its gang
-/// @param first the rank that sees to the names without a rank
-public static OutputPromise of(ResultRules rules, Path folder, int rank, int first) {
+    /// @param first the rank that sees to the names without a rank
+    public static OutputPromise of(ResultRules rules, Path folder, int rank, int first) {
         List<String> paths = new ArrayList<>();
         for (String path : rules.promised()) {
             if (rank == first || path.contains(ResultRules.RANK)) {

@@ -40,7 +40,10 @@ public record LogLines(
             @Doc("whether the rank's next line continues it") boolean open,
             @Doc("under `retries.scope: worker`; unique in the attempt, while `rank` is reused")
                     @Omitted
-                    @Nullable Integer memberNumber, @Doc("where roles have their own programs") @Omitted @Nullable String role) {} public record MissingRank(
+                    @Nullable Integer memberNumber,
+            @Doc("where roles have their own programs") @Omitted @Nullable String role) {}
+
+    public record MissingRank(
             int rank,
             String node,
             String message,

@@ -90,11 +90,17 @@ final class JobDraw {
         int workers = draw.oneOf(1, 1, 1, 2, 2, 3);
         boolean roles = draw.uses(Feature.ROLES, 0.15);
         boolean programs = roles && seconds >= 240;
-boolean elastic = !roles && draw.uses(Feature.ELASTIC, 0.3);
+        boolean elastic = !roles && draw.uses(Feature.ELASTIC, 0.3);
         if (roles) {
             keys.add(
                     "roles: [{name: server, cpus: 4%s}, {name: trainer, workers: %s, gpus: 2%s}]"
-                            .formatted(roleSelector() + (programs ? ", ports: [http], retries: {scope: worker}" : ""), workers, roleSelector() + (programs ? ", primary: true" : "")));
+                            .formatted(
+                                    roleSelector()
+                                            + (programs
+                                                    ? ", ports: [http], retries: {scope: worker}"
+                                                    : ""),
+                                    workers,
+                                    roleSelector() + (programs ? ", primary: true" : "")));
         } else {
             keys.add("workers: " + workers);
             keys.add("gpus: " + gpus());
@@ -127,7 +133,9 @@ boolean elastic = !roles && draw.uses(Feature.ELASTIC, 0.3);
                                         "preferred: rack",
                                         "preferred: node, preferredFor: 6m",
                                         roles ? "required: node" : "required: cluster, spares: 1",
-                                        elastic || programs ? "required: rack" : draw.oneOf(
+                                        elastic || programs
+                                                ? "required: rack"
+                                                : draw.oneOf(
                                                         "exclusive: node", "apart: {key: db}"))));
         if (!roles && !elastic) {
             add(

@@ -30,7 +30,10 @@ public final class JobTerms {
                             Plural.of(role.workers(), "worker"),
                             cores(role.cpuMilli()),
                             sized(role.memoryMib(), "memory"),
-                            Cells.text(role.nodeSelector()), role.program() instanceof JobSpecification.RoleProgram own ? program(own) : ""));
+                            Cells.text(role.nodeSelector()),
+                            role.program() instanceof JobSpecification.RoleProgram own
+                                    ? program(own)
+                                    : ""));
         }
         lines.put("selector", Cells.text(spec.nodeSelector()));
         if (spec.topology() instanceof JobSpecification.Topology topology) {
@@ -57,7 +60,11 @@ public final class JobTerms {
                 own.primary() ? "primary" : "",
                 own.image() == null ? "" : "image " + own.image(),
                 own.ports().isEmpty() ? "" : "ports " + String.join(" ", own.ports()),
-                own.restartGroup() == 0 ? "" : own.restartGroup() == 1 ? "restarts alone" : "restarts in groups of " + own.restartGroup());
+                own.restartGroup() == 0
+                        ? ""
+                        : own.restartGroup() == 1
+                                ? "restarts alone"
+                                : "restarts in groups of " + own.restartGroup());
     }
 
     private static String resources(JobSpecification spec) {

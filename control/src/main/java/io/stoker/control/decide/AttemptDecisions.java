@@ -110,7 +110,9 @@ final class AttemptDecisions {
                     .ifPresent(events::add);
         }
         if (attempt.live()
-                && !worker.left() && worker.awaited() && InterruptedExits.answeredBy(state, worker, c).orElse(null)
+                && !worker.left()
+                && worker.awaited()
+                && InterruptedExits.answeredBy(state, worker, c).orElse(null)
                         instanceof SaveReason why) {
             InterruptedExits.end(worker, c.exit(), why, events);
         } else {
@@ -170,7 +172,8 @@ final class AttemptDecisions {
             }
         }
         events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), exit));
-        boolean othersRun = attempt.exited() + 1 < attempt.size() || !attempt.roster().open().isEmpty();
+        boolean othersRun =
+                attempt.exited() + 1 < attempt.size() || !attempt.roster().open().isEmpty();
         if (goesOn && othersRun && !leads(worker) && !RoleRules.isLastPrimary(worker)) {
             return;
         }
@@ -201,10 +204,19 @@ final class AttemptDecisions {
             List<Event> events) {
         Job job = worker.job();
         Attempt attempt = worker.attempt();
-        String message = attempt.size() == 1 ? end.message() : ReasonText.ofRank(worst.gangRank(), end.message());
+        String message =
+                attempt.size() == 1
+                        ? end.message()
+                        : ReasonText.ofRank(worst.gangRank(), end.message());
         var failure =
                 FailureDecisions.judge(
-                        state, at, attempt, end, message, worst.allocation().nodeId(), RoleRules.maxRetries(at, worst));
+                        state,
+                        at,
+                        attempt,
+                        end,
+                        message,
+                        worst.allocation().nodeId(),
+                        RoleRules.maxRetries(at, worst));
         events.add(
                 new Event.AttemptEnded(
                         job.id(),

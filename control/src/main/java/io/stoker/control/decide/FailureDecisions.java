@@ -53,7 +53,10 @@ final class FailureDecisions {
         Worker worst = last;
         int code = exit.code();
         for (Worker worker : attempt.workers()) {
-            if (!worker.left() && worker.exit() != null && worker.exit().code() > code && worker.awaited()) {
+            if (!worker.left()
+                    && worker.exit() != null
+                    && worker.exit().code() > code
+                    && worker.awaited()) {
                 worst = worker;
                 code = worker.exit().code();
             }
@@ -72,7 +75,10 @@ final class FailureDecisions {
             long at,
             Attempt attempt,
             WorkerExit exit,
-            String message, int nodeId, int maxRetries) { Job job = attempt.job();
+            String message,
+            int nodeId,
+            int maxRetries) {
+        Job job = attempt.job();
         var events = new ArrayList<Event>();
         if (mayTryElsewhere(attempt, exit) && StartRefusals.add(state, at, job, nodeId, events)) {
             tryElsewhere(state, job, nodeId, events);
@@ -96,7 +102,8 @@ final class FailureDecisions {
                     events);
             return new Failure(Cause.NODE, why, events);
         }
-        after(state, at, job, exit, message, nodeId, maxRetries, events); return new Failure(exit.cause(), message, events);
+        after(state, at, job, exit, message, nodeId, maxRetries, events);
+        return new Failure(exit.cause(), message, events);
     }
 
     /// A gang that must not run again after a node's failure may have begun on its other nodes.
@@ -128,11 +135,20 @@ final class FailureDecisions {
             Job job,
             WorkerExit exit,
             String message,
-            int nodeId, List<Event> events) {
+            int nodeId,
+            List<Event> events) {
         after(state, at, job, exit, message, nodeId, job.spec().retries().maxRetries(), events);
     }
 
-    private static void after(ClusterState state, long at, Job job, WorkerExit exit, String message, int nodeId, int maxRetries, List<Event> events) {
+    private static void after(
+            ClusterState state,
+            long at,
+            Job job,
+            WorkerExit exit,
+            String message,
+            int nodeId,
+            int maxRetries,
+            List<Event> events) {
         if (exit.cause() == Cause.REQUEUED) {
             OwnWish.again(job, at, exit.code(), events);
             return;
@@ -225,7 +241,9 @@ final class FailureDecisions {
             WorkerExit exit,
             String message,
             int nodeId,
-            int avoided, int maxRetries, List<Event> events) {
+            int avoided,
+            int maxRetries,
+            List<Event> events) {
         if (exit.cause().blame() == Cause.Blame.INFRASTRUCTURE) {
             long pauseMillis = pauseMillis(job, at);
             long until = pauseMillis == 0 ? 0 : at + pauseMillis;
@@ -396,7 +414,15 @@ final class FailureDecisions {
         }
         int nodeId = attempt.size() == 1 ? attempt.members().getFirst().allocation().nodeId() : -1;
         var exit = new WorkerExit(0, Cause.HANG, c.message());
-        Failure failure = judge(state, c.at(), attempt, exit, c.message(), nodeId, job.spec().retries().maxRetries());
+        Failure failure =
+                judge(
+                        state,
+                        c.at(),
+                        attempt,
+                        exit,
+                        c.message(),
+                        nodeId,
+                        job.spec().retries().maxRetries());
         var events =
                 new ArrayList<>(
                         JobEnds.endAttempt(job, attempt, failure.cause(), failure.message()));

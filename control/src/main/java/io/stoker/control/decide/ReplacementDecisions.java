@@ -121,7 +121,11 @@ public final class ReplacementDecisions {
                     .filter(place ->
                             state.rules()
                                     .exclusions(
-                                            growth(state, attempt, c.members().getFirst(), 1,
+                                            growth(
+                                                    state,
+                                                    attempt,
+                                                    c.members().getFirst(),
+                                                    1,
                                                     Math.max(c.at(), state.lastAt())))
                                     .reason(attempt.job().spec(), List.of(place))
                                     .isEmpty())
@@ -212,7 +216,11 @@ public final class ReplacementDecisions {
             return Optional.of("the place is kept for another job");
         }
         Run run =
-                growth(state, attempt, c.members().getFirst(), c.places().size() - held.size(),
+                growth(
+                        state,
+                        attempt,
+                        c.members().getFirst(),
+                        c.places().size() - held.size(),
                         Math.max(c.at(), state.lastAt()));
         Optional<String> limit =
                 run.places() > 0
@@ -231,9 +239,16 @@ public final class ReplacementDecisions {
     }
 
     /// {@return the start of so many successors like that of a member}
-    public static Run growth(ClusterState state, Attempt attempt, int member, int workers, long at) {
-        Run run = Run.growth(state.scheduling().running().find(attempt.epoch()).orElseThrow(), workers, at);
-        return run.withSpec(RolePrograms.narrowed(run.spec(), attempt.roster().rankOf(member), Math.max(1, workers)));
+    public static Run growth(
+            ClusterState state, Attempt attempt, int member, int workers, long at) {
+        Run run =
+                Run.growth(
+                        state.scheduling().running().find(attempt.epoch()).orElseThrow(),
+                        workers,
+                        at);
+        return run.withSpec(
+                RolePrograms.narrowed(
+                        run.spec(), attempt.roster().rankOf(member), Math.max(1, workers)));
     }
 
     /// {@return those of the members that have exited and whose places the gang still holds}
@@ -253,7 +268,9 @@ public final class ReplacementDecisions {
         if (!move) {
             return open.stream().filter(one -> !one.isPlaced()).map(Replacement::member).toList();
         }
-        if (!open.isEmpty() || attempt.hasPrograms() || attempt.startedAt() == 0
+        if (!open.isEmpty()
+                || attempt.hasPrograms()
+                || attempt.startedAt() == 0
                 || attempt.exited() > 0
                 || attempt.roster().isWaiting()
                 || WorkerLoss.isAtLimit(attempt)) {
@@ -268,7 +285,9 @@ public final class ReplacementDecisions {
 
     /// {@return whether the report that a member has joined would change the state}
     public static boolean awaitsJoinReport(Attempt attempt, int member) {
-        return attempt.hasWorker(member) && !attempt.hasPrograms() && attempt.at(member).state() == WorkerState.RUNNING
+        return attempt.hasWorker(member)
+                && !attempt.hasPrograms()
+                && attempt.at(member).state() == WorkerState.RUNNING
                 && !(attempt.roster().reportsJoins() && attempt.roster().hasJoined(member));
     }
 
@@ -313,7 +332,8 @@ public final class ReplacementDecisions {
     }
 
     /// {@return whether a gang can neither go on nor finish without an open replacement}
-    public static boolean isStalled(Attempt attempt, Replacement one) { return attempt.hasPrograms() ? RoleRules.needs(attempt, one) : isStalled(attempt);
+    public static boolean isStalled(Attempt attempt, Replacement one) {
+        return attempt.hasPrograms() ? RoleRules.needs(attempt, one) : isStalled(attempt);
     }
 
     static boolean isStalled(Attempt attempt) {
@@ -332,7 +352,9 @@ public final class ReplacementDecisions {
             end = Optional.of(exit);
         } else if (one.isPlaced()) {
             end = WorkerLoss.decide(state, List.of(attempt.at(one.successor())), exit, events);
-        } else if (state.policy().elastic() && !attempt.hasPrograms() && !attempt.isStoppingInGroupOf(c.member())) {
+        } else if (state.policy().elastic()
+                && !attempt.hasPrograms()
+                && !attempt.isStoppingInGroupOf(c.member())) {
             events.addAll(
                     ReplacementProgress.cancel(
                             attempt,

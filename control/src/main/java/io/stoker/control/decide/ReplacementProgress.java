@@ -119,7 +119,9 @@ final class ReplacementProgress {
         if (joined && !(one.isMove() && old.exited())) {
             return joined(attempt, one, state.lastAt());
         }
-        if (attempt.exited() > 0 && !attempt.hasPrograms() && (one.isMove() || mayFinishSmaller(attempt))) {
+        if (attempt.exited() > 0
+                && !attempt.hasPrograms()
+                && (one.isMove() || mayFinishSmaller(attempt))) {
             return cancel(attempt, List.of(one), state.lastAt(), "the job is finishing");
         }
         boolean useless =
@@ -191,6 +193,9 @@ final class ReplacementProgress {
         if (endsWait && roster.isWaiting()) {
             workerMillis += (at - roster.waits().getLast().fromAt()) * attempt.width();
         }
-        return one.closed(at, LostWork.gpuMillis(attempt.job().spec().workerOf(one.rank()).gpuMilli(), workerMillis));
+        return one.closed(
+                at,
+                LostWork.gpuMillis(
+                        attempt.job().spec().workerOf(one.rank()).gpuMilli(), workerMillis));
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.worker.Replacement;
 import io.stoker.model.worker.WorkerState;
 import java.util.stream.Stream;
+
 /// When a job whose roles have programs ends, and how often a role's failures are retried.
 final class RoleRules {
     private RoleRules() {}
@@ -21,7 +22,10 @@ final class RoleRules {
         Attempt attempt = worker.attempt();
         int others = RolePrograms.awaitedWorkers(worker.job().spec()) - 1;
         return attempt.exited() >= others
-                && attempt.workers().stream().filter(one -> one.exited() && !one.left() && one.awaited()).count() == others;
+                && attempt.workers().stream()
+                                .filter(one -> one.exited() && !one.left() && one.awaited())
+                                .count()
+                        == others;
     }
 
     /// {@return how often the job may be retried after this worker has ended its attempt}
@@ -31,7 +35,8 @@ final class RoleRules {
                 : failed.program().maxRetries().orElse(failed.job().spec().retries().maxRetries());
     }
 
-    /// {@return whether a worker's group has restarted after its own failures as often as its role allows}
+    /// {@return whether a worker's group has restarted after its own failures as often as its role
+    /// allows}
     static boolean hasUsedRestarts(long at, Worker worker) {
         Role.Program program = worker.program();
         if (program.group() == 0 || program.maxRetries().isEmpty()) {
@@ -42,9 +47,10 @@ final class RoleRules {
         int group = attempt.groupOf(worker.rank());
         long restarts =
                 Stream.concat(attempt.roster().closed().stream(), attempt.roster().open().stream())
-                        .filter(one -> one.exit().cause().blame() == Cause.Blame.JOB
-                                && (window == 0 || at - one.requestedAt() < window)
-                                && attempt.groupOf(one.member()) == group)
+                        .filter(one ->
+                                one.exit().cause().blame() == Cause.Blame.JOB
+                                        && (window == 0 || at - one.requestedAt() < window)
+                                        && attempt.groupOf(one.member()) == group)
                         .count();
         return restarts >= program.maxRetries().get();
     }
@@ -55,8 +61,9 @@ final class RoleRules {
         int role = RolePrograms.indexOf(job, vacant.rank());
         return RolePrograms.isAwaited(job, vacant.rank())
                 || attempt.workers().stream()
-                        .noneMatch(one -> !one.left()
-                                && one.state() == WorkerState.RUNNING
-                                && RolePrograms.indexOf(job, one.gangRank()) == role);
+                        .noneMatch(one ->
+                                !one.left()
+                                        && one.state() == WorkerState.RUNNING
+                                        && RolePrograms.indexOf(job, one.gangRank()) == role);
     }
 }

@@ -79,7 +79,8 @@ public final class WorkerLoss {
             return Optional.of(exit);
         }
         var loss = new WorkerLoss(state.lastAt(), victims, exit);
-        if (attempt.hasPrograms() && loss.victims.stream().anyMatch(one -> one.program().group() == 0)) {
+        if (attempt.hasPrograms()
+                && loss.victims.stream().anyMatch(one -> one.program().group() == 0)) {
             return Optional.of(exit);
         }
         if (!loss.failed.isEmpty()) {
@@ -144,18 +145,24 @@ public final class WorkerLoss {
     }
 
     private Optional<String> obstacle() {
-        if (attempt.exited() > 0 && (!attempt.hasPrograms() || attempt.workers().stream().anyMatch(this::hasFinishedInFailedGroup))) {
+        if (attempt.exited() > 0
+                && (!attempt.hasPrograms()
+                        || attempt.workers().stream().anyMatch(this::hasFinishedInFailedGroup))) {
             return Optional.of("another worker has already finished");
         }
         boolean counted = exit.cause().blame() == Cause.Blame.JOB;
-        if (counted && failed.values().stream().anyMatch(one -> RoleRules.hasUsedRestarts(at, one))) {
+        if (counted
+                && failed.values().stream().anyMatch(one -> RoleRules.hasUsedRestarts(at, one))) {
             return Optional.of("its role's retries are used up");
         }
         // A role's program starts afresh, and needs no state from the others.
-        if (attempt.workers().stream().noneMatch(attempt.hasPrograms() ? this::staysMember : this::survives)) {
+        if (attempt.workers().stream()
+                .noneMatch(attempt.hasPrograms() ? this::staysMember : this::survives)) {
             return Optional.of("no other worker has the program's state");
         }
-        if (failed.values().stream().filter(one -> !counted || one.program().maxRetries().isEmpty()).anyMatch(one -> failures(one) >= MAX_FAILURES)) {
+        if (failed.values().stream()
+                .filter(one -> !counted || one.program().maxRetries().isEmpty())
+                .anyMatch(one -> failures(one) >= MAX_FAILURES)) {
             return Optional.of(MAX_FAILURES + " replacements in a row have failed");
         }
         return isAtLimit(attempt)
@@ -251,10 +258,16 @@ public final class WorkerLoss {
                         ? attempt.size()
                         : lost;
         JobSpec spec = job.spec();
-        long allMilli = attempt.hasPrograms() ? spec.totalGpuMilli() : spec.gpuMilliOf(attempt.size());
-        long idleMilli = attempt.hasPrograms()
-                ? failed.values().stream().mapToLong(one -> one.program().group() * (long) spec.workerOf(one.gangRank()).gpuMilli()).sum()
-                : spec.gpuMilliOf(idle);
+        long allMilli =
+                attempt.hasPrograms() ? spec.totalGpuMilli() : spec.gpuMilliOf(attempt.size());
+        long idleMilli =
+                attempt.hasPrograms()
+                        ? failed.values().stream()
+                                .mapToLong(one ->
+                                        one.program().group()
+                                                * (long) spec.workerOf(one.gangRank()).gpuMilli())
+                                .sum()
+                        : spec.gpuMilliOf(idle);
         return new Event.RecoveryChosen(
                 job.id(),
                 attempt.epoch(),
@@ -262,16 +275,17 @@ public final class WorkerLoss {
                         Recovery.Strategy.REPLACE,
                         List.of(
                                 option(
-                                        Recovery.Strategy.RESTART, allMilli,
+                                        Recovery.Strategy.RESTART,
+                                        allMilli,
                                         restartLossMillis(attempt, at)),
                                 option(
-                                        Recovery.Strategy.REPLACE, idleMilli,
+                                        Recovery.Strategy.REPLACE,
+                                        idleMilli,
                                         job.spec().checkpoint().restartMillis()))));
     }
 
     private static Recovery.Option option(Recovery.Strategy strategy, long gpuMilli, long millis) {
-        return new Recovery.Option(
-                strategy, LostWork.gpuMillis(gpuMilli, millis) / 1_000);
+        return new Recovery.Option(strategy, LostWork.gpuMillis(gpuMilli, millis) / 1_000);
     }
 
     /// {@return the time that a restart would lose now: the unsaved work and the restart itself}

@@ -33,7 +33,12 @@ import java.util.stream.IntStream;
 ///
 /// @param afterMoves the gang as the new workers of a move see it
 /// @param bySpan where roles have programs, the gang of each program
-record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> bySpan, Order.Recovery recovery, long refusedStarts) {
+record Muster(
+        Order.Gang gang,
+        Order.Gang afterMoves,
+        Map<Integer, Order.Gang> bySpan,
+        Order.Recovery recovery,
+        long refusedStarts) {
 
     private static final Order.Gang NOBODY = new Order.Gang(List.of(), "", 0);
 
@@ -71,31 +76,57 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> b
                                         .toList(),
                                 membership);
         return new Muster(
-                gang, afterMoves, Map.of(), recovery(state, attempt.job(), attempt), refusedStarts(attempt));
+                gang,
+                afterMoves,
+                Map.of(),
+                recovery(state, attempt.job(), attempt),
+                refusedStarts(attempt));
     }
 
     private static Muster ofPrograms(ClusterState state, Attempt attempt, List<Worker> members) {
         JobSpec job = attempt.job().spec();
         var spans = new TreeMap<Integer, List<Worker>>();
         var addresses = new ArrayList<Membership.Address>();
-        List<List<String>> ports = IntStream.range(0, job.roles().size()).mapToObj(role -> RolePrograms.ports(job, role)).toList();
+        List<List<String>> ports =
+                IntStream.range(0, job.roles().size())
+                        .mapToObj(role -> RolePrograms.ports(job, role))
+                        .toList();
         for (Worker worker : members) {
             int rank = worker.gangRank();
-            spans.computeIfAbsent(RolePrograms.spanOf(job, rank), _ -> new ArrayList<>()).add(worker);
+            spans.computeIfAbsent(RolePrograms.spanOf(job, rank), _ -> new ArrayList<>())
+                    .add(worker);
             int role = RolePrograms.indexOf(job, rank);
             List<String> names = ports.get(role);
             for (int i = 0; i < names.size(); i++) {
-                addresses.add(new Membership.Address(job.roles().get(role).name(), names.get(i), rank, addressOf(state, worker), rolePort(worker, i + 1)));
+                addresses.add(
+                        new Membership.Address(
+                                job.roles().get(role).name(),
+                                names.get(i),
+                                rank,
+                                addressOf(state, worker),
+                                rolePort(worker, i + 1)));
             }
         }
         List<Membership.Address> shared = List.copyOf(addresses);
         var gangs = new TreeMap<Integer, Order.Gang>();
         spans.forEach((span, own) ->
-                gangs.put(span, gang(state, own,
-                        new Membership(attempt.generation(), job.workers(), 0, 0, false, own.stream().map(one -> peer(state, one)).toList(), shared))));
+                gangs.put(
+                        span,
+                        gang(
+                                state,
+                                own,
+                                new Membership(
+                                        attempt.generation(),
+                                        job.workers(),
+                                        0,
+                                        0,
+                                        false,
+                                        own.stream().map(one -> peer(state, one)).toList(),
+                                        shared))));
         // A worker that has left may be the last of its program, and learns that it is no member.
         Order.Gang any = gangs.firstEntry().getValue();
-        return new Muster(any, any, gangs, recovery(state, attempt.job(), attempt), refusedStarts(attempt));
+        return new Muster(
+                any, any, gangs, recovery(state, attempt.job(), attempt), refusedStarts(attempt));
     }
 
     /// The state keeps only the last attempts. The older ones count as restarts if any has started.
@@ -113,7 +144,8 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> b
 
     Order.Gang seenBy(Worker worker) {
         if (!bySpan.isEmpty()) {
-            return bySpan.getOrDefault(RolePrograms.spanOf(worker.job().spec(), worker.gangRank()), gang);
+            return bySpan.getOrDefault(
+                    RolePrograms.spanOf(worker.job().spec(), worker.gangRank()), gang);
         }
         return worker.attempt().isIncoming(worker.rank()) ? afterMoves : gang;
     }
@@ -156,7 +188,12 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> b
 
     private static Membership.Peer peer(ClusterState state, Worker worker) {
         Roster.Joiner entry = worker.attempt().roster().entry(worker.rank());
-        return new Membership.Peer(worker.rank(), entry.rank(), addressOf(state, worker), portOf(worker), entry.replaces());
+        return new Membership.Peer(
+                worker.rank(),
+                entry.rank(),
+                addressOf(state, worker),
+                portOf(worker),
+                entry.replaces());
     }
 
     private static String addressOf(ClusterState state, Worker worker) {
@@ -176,7 +213,8 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> b
     }
 
     private static int port(Worker worker, int number) {
-        return GANG_PORT_FIRST + (int) ((worker.attempt().epoch() + number * MEMBER_PORT_STEP) % GANG_PORTS);
+        return GANG_PORT_FIRST
+                + (int) ((worker.attempt().epoch() + number * MEMBER_PORT_STEP) % GANG_PORTS);
     }
 
     private static String nameOf(ClusterState state, int nodeId) {
@@ -228,7 +266,9 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Map<Integer, Order.Gang> b
     /// for the faults that hit all replicas at once. A gang that has failed as a whole may have no
     /// such survivors.
     private static boolean outlivesNodes(Attempt attempt) {
-        return attempt.workerRetries().filter(rules -> rules.group() < attempt.size()).isPresent() && !attempt.hasPrograms() && attempt.job().maySave()
+        return attempt.workerRetries().filter(rules -> rules.group() < attempt.size()).isPresent()
+                && !attempt.hasPrograms()
+                && attempt.job().maySave()
                 && attempt.job().attempts().stream()
                         .map(Attempt::cause)
                         .allMatch(cause -> cause == null || cause.withNotice());

@@ -76,7 +76,9 @@ final class SuccessorPlanner {
     boolean mayFit(Attempt attempt, int member) {
         JobSpec spec = attempt.job().spec();
         return attempt.holding() > attempt.size()
-                || free.target(spec.realm(), ReplacementDecisions.needs(attempt, member).gpus()).fitting() > 0;
+                || free.target(spec.realm(), ReplacementDecisions.needs(attempt, member).gpus())
+                                .fitting()
+                        > 0;
     }
 
     /// {@return false when only nodes at risk have room, as is usual in a full cluster}
@@ -126,7 +128,7 @@ final class SuccessorPlanner {
             MoveCause cause,
             String moveReason) {
         Run run = growth(attempt, members, members.size());
- JobSpec spec = run.spec();
+        JobSpec spec = run.spec();
         Exclusions excluded = view.rules().exclusions(run);
         var released = new TreeSet<>(ReplacementDecisions.kept(attempt, members));
         boolean sparesFirst = ReplacementDecisions.prefersSpares(state, attempt);
@@ -152,7 +154,16 @@ final class SuccessorPlanner {
             RunningGang gang = state.scheduling().running().find(attempt.epoch()).orElseThrow();
             Target target = free.target(spec.realm(), spec.worker().gpus());
             // A new place must not look like a held one.
-            view.search(excluded, () -> ElasticGrowth.place(placer, gang, growth(attempt, members, missing).spec(), missing, avoided, target))
+            view.search(
+                            excluded,
+                            () ->
+                                    ElasticGrowth.place(
+                                            placer,
+                                            gang,
+                                            growth(attempt, members, missing).spec(),
+                                            missing,
+                                            avoided,
+                                            target))
                     .forEach(one -> places.add(one.withRank(attempt.nextRank())));
             free.rollback(before);
         }

@@ -55,7 +55,8 @@ public final class WorkerMoves {
     /// @return whether its gang can move workers
     public boolean request(long now, Worker worker, MoveCause why, Actions actions) {
         Attempt attempt = worker.attempt();
-        if (attempt.workerRetries().isEmpty() || attempt.hasPrograms()
+        if (attempt.workerRetries().isEmpty()
+                || attempt.hasPrograms()
                 || !attempt.live()
                 || worker.left()
                 || worker.spare()) {

@@ -113,7 +113,10 @@ public final class GangWatch implements Loop {
         long changedAt = closed.isEmpty() ? attempt.startedAt() : closed.getLast().closedAt();
         List<Worker> workers =
                 attempt.workers().stream()
-                        .filter(worker -> worker.state() == WorkerState.RUNNING && !worker.left() && worker.awaited())
+                        .filter(worker ->
+                                worker.state() == WorkerState.RUNNING
+                                        && !worker.left()
+                                        && worker.awaited())
                         .toList();
         int running = workers.size();
         // The survivors of a hang get the whole timeout again, also where they go on without a
@@ -129,7 +132,9 @@ public final class GangWatch implements Loop {
         long allowedMillis = job.spec().failures().hangMillis();
         long joinMillis = attempt.workerRetries().map(WorkerRetries::joinMillis).orElse(0L);
         boolean ignoresChange =
-                !closed.isEmpty() && !attempt.hasPrograms() && !attempt.roster().reportsJoins()
+                !closed.isEmpty()
+                        && !attempt.hasPrograms()
+                        && !attempt.roster().reportsJoins()
                         && lastSignAt - changedAt <= joinMillis;
         if (allowedMillis == 0 && ignoresChange) {
             allowedMillis = joinMillis;
@@ -188,7 +193,8 @@ public final class GangWatch implements Loop {
         Attempt attempt = liveAttempt(state, worker.jobId());
         if (attempt == null
                 || attempt.epoch() != worker.epoch()
-                || !attempt.hasWorker(worker.rank()) || !runsLeadProgram(attempt.at(worker.rank()))) {
+                || !attempt.hasWorker(worker.rank())
+                || !runsLeadProgram(attempt.at(worker.rank()))) {
             return;
         }
         Pace pace =
@@ -227,11 +233,10 @@ public final class GangWatch implements Loop {
         return job == null ? null : job.liveAttempt();
     }
 
-
     /// The steps of different programs cannot be compared.
     private static boolean runsLeadProgram(Worker worker) {
         JobSpec job = worker.job().spec();
-        return RolePrograms.spanOf(job, worker.gangRank()) == RolePrograms.spanOf(job, RolePrograms.leadRank(job));
+        return RolePrograms.spanOf(job, worker.gangRank())
+                == RolePrograms.spanOf(job, RolePrograms.leadRank(job));
     }
-
 }

@@ -1,14 +1,15 @@
 package io.stoker.dist.cluster;
 
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.dist.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import io.stoker.dist.Shell;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// Roles that are different programs, from a job's file to its processes.
 class RolesIT {
@@ -66,10 +67,14 @@ class RolesIT {
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
         assertThat(cluster.shell().run("logs", "rl", "--rank", "trainer").out().lines())
-                .containsExactlyInAnyOrder("[1 trainer] job has none, rank 0 of 2", "[2 trainer] job has none, rank 1 of 2");
+                .containsExactlyInAnyOrder(
+                        "[1 trainer] job has none, rank 0 of 2",
+                        "[2 trainer] job has none, rank 1 of 2");
         assertThat(cluster.shell().run("logs", "rl", "--rank", "server.0").out().lines())
                 .filteredOn(line -> line.endsWith("server has swordfish, world 1"))
                 .hasSize(2);
-        assertThat(cluster.shell().run("job", "rl", "-o", "json").out()).contains("API_TOKEN").doesNotContain("swordfish");
+        assertThat(cluster.shell().run("job", "rl", "-o", "json").out())
+                .contains("API_TOKEN")
+                .doesNotContain("swordfish");
     }
 }

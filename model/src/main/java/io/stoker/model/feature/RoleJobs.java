@@ -1,7 +1,5 @@
 package io.stoker.model.feature;
 
-import java.util.Optional;
-import java.util.function.Function;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Role;
@@ -10,30 +8,38 @@ import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.worker.Order;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+
 /// Makes the job that one role's workers run: the role's own settings in place of the job's. So
 /// whatever starts or checks a program need not know of roles.
 public final class RoleJobs {
     private RoleJobs() {}
 
-    /// {@return for checks, each role as a job of the workers that its program spans; the job itself
-    /// when its roles have no programs}
+    /// {@return for checks, each role as a job of the workers that its program spans; the job
+    /// itself when its roles have no programs}
     public static List<JobSpec> each(JobSpec job) {
         return job.programs().isEmpty()
                 ? List.of(job)
-                : IntStream.range(0, job.roles().size()).mapToObj(index -> alone(job, index)).toList();
+                : IntStream.range(0, job.roles().size())
+                        .mapToObj(index -> alone(job, index))
+                        .toList();
     }
 
     /// {@return the first thing that a check finds in a role}
     public static Optional<String> refusal(JobSpec job, Function<JobSpec, Optional<String>> check) {
-        return job.programs().isEmpty() ? check.apply(job) : each(job).stream().flatMap(one -> check.apply(one).stream()).findFirst();
+        return job.programs().isEmpty()
+                ? check.apply(job)
+                : each(job).stream().flatMap(one -> check.apply(one).stream()).findFirst();
     }
 
     private static JobSpec alone(JobSpec job, int index) {
         int rank = RolePrograms.firstRank(job, index);
-        return RolePrograms.narrowed(ofRole(job, index), rank, RolePrograms.inSpanBelow(job, rank, job.workers()));
+        return RolePrograms.narrowed(
+                ofRole(job, index), rank, RolePrograms.inSpanBelow(job, rank, job.workers()));
     }
 
     /// {@return the order with the job of its worker's role} Private variables must be decrypted by
@@ -42,7 +48,11 @@ public final class RoleJobs {
         JobSpec job = order.spec();
         return job.programs().isEmpty()
                 ? order
-                : order.withSpec(ofRole(job, RolePrograms.indexOf(job, order.gang().rankOf(order.allocation().rank()))));
+                : order.withSpec(
+                        ofRole(
+                                job,
+                                RolePrograms.indexOf(
+                                        job, order.gang().rankOf(order.allocation().rank()))));
     }
 
     private static JobSpec ofRole(JobSpec job, int index) {
@@ -50,7 +60,10 @@ public final class RoleJobs {
         Role.Program program = job.programs().get(index);
         LaunchRules launch = program.launch().orElse(job.launch());
         // Roles may differ in GPUs, and then a job must name its ranks.
-        int ranks = launch.launcher() == LaunchRules.Launcher.RANKS ? launch.ranks(role.worker().gpus().count()) : launch.ranksPerWorker();
+        int ranks =
+                launch.launcher() == LaunchRules.Launcher.RANKS
+                        ? launch.ranks(role.worker().gpus().count())
+                        : launch.ranksPerWorker();
         String image = program.image().isEmpty() ? job.launch().image() : program.image();
 
         var variables = new TreeMap<>(job.environment());
@@ -60,7 +73,11 @@ public final class RoleJobs {
         }
         SortedMap<String, String> own = RolePrograms.variables(job.environment(), role.name());
         // No check of a reserved variable looks at those of roles.
-        own.keySet().removeIf(name -> ReservedNames.setter(name).isPresent() && !name.equals(SetupCommand.VARIABLE) && !JobFeature.JAX.reservedNames().contains(name));
+        own.keySet()
+                .removeIf(name ->
+                        ReservedNames.setter(name).isPresent()
+                                && !name.equals(SetupCommand.VARIABLE)
+                                && !JobFeature.JAX.reservedNames().contains(name));
         own.keySet().forEach(name -> variables.remove(JobSpec.SECRET + name));
         variables.putAll(own);
 
@@ -69,7 +86,8 @@ public final class RoleJobs {
             labels.put(Interactive.PORTS, String.join(",", program.ports()));
         }
         // The signal that asks a trainer to save would kill a server.
-        boolean saves = program.run().isEmpty() || program.primary() || !RolePrograms.hasPrimary(job);
+        boolean saves =
+                program.run().isEmpty() || program.primary() || !RolePrograms.hasPrimary(job);
         if (image.isEmpty()) {
             variables.remove(BindMount.VARIABLE);
         }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+
 /// Answers what follows from the [Role.Program]s of a job. A rank is a `STOKER_RANK`.
 public final class RolePrograms {
     /// Stands before `ROLE:NAME` for a variable that only one role gets.
@@ -36,7 +37,9 @@ public final class RolePrograms {
 
     /// {@return what a rank's role has of its own}
     public static Role.Program of(JobSpec job, int rank) {
-        return job.programs().isEmpty() ? Role.Program.OF_JOB : job.programs().get(indexOf(job, rank));
+        return job.programs().isEmpty()
+                ? Role.Program.OF_JOB
+                : job.programs().get(indexOf(job, rank));
     }
 
     public static boolean hasPrimary(JobSpec job) {
@@ -51,7 +54,10 @@ public final class RolePrograms {
     /// {@return how many workers the job waits for}
     public static int awaitedWorkers(JobSpec job) {
         return hasPrimary(job)
-                ? IntStream.range(0, job.roles().size()).filter(i -> job.programs().get(i).primary()).map(i -> job.roles().get(i).workers()).sum()
+                ? IntStream.range(0, job.roles().size())
+                        .filter(i -> job.programs().get(i).primary())
+                        .map(i -> job.roles().get(i).workers())
+                        .sum()
                 : job.workers();
     }
 
@@ -67,12 +73,14 @@ public final class RolePrograms {
 
     /// {@return whether some role's workers restart while the job goes on}
     public static boolean restartsAlone(JobSpec job) {
-        return !job.programs().isEmpty() && job.programs().stream().anyMatch(one -> one.group() > 0);
+        return !job.programs().isEmpty()
+                && job.programs().stream().anyMatch(one -> one.group() > 0);
     }
 
     /// {@return whether some role runs the job's own `run`}
     public static boolean usesRunOfJob(JobSpec job) {
-        return job.programs().isEmpty() || job.programs().stream().anyMatch(one -> one.run().isEmpty());
+        return job.programs().isEmpty()
+                || job.programs().stream().anyMatch(one -> one.run().isEmpty());
     }
 
     /// {@return a number that the ranks of one `torchrun` share} That spans a role with its own
@@ -118,7 +126,9 @@ public final class RolePrograms {
 
     /// {@return the job's programs with a replacement for each `run`}
     public static List<Role.Program> blanked(JobSpec job, Workload blank) {
-        return job.programs().isEmpty() ? List.of() : job.programs().stream().map(one -> one.blankedAs(blank)).toList();
+        return job.programs().isEmpty()
+                ? List.of()
+                : job.programs().stream().map(one -> one.blankedAs(blank)).toList();
     }
 
     /// {@return the name under which a job holds a variable of one role}
@@ -136,10 +146,12 @@ public final class RolePrograms {
     }
 
     /// {@return one role's variables under their plain names, in a new map}
-    public static SortedMap<String, String> variables(SortedMap<String, String> stored, String role) {
+    public static SortedMap<String, String> variables(
+            SortedMap<String, String> stored, String role) {
         var own = new TreeMap<String, String>();
         String prefix = variable(role, "");
-        stored.subMap(prefix, prefix + Character.MAX_VALUE).forEach((name, value) -> own.put(plainName(name), value));
+        stored.subMap(prefix, prefix + Character.MAX_VALUE)
+                .forEach((name, value) -> own.put(plainName(name), value));
         return own;
     }
 

@@ -137,9 +137,12 @@ public record WorkerRetries(int group, long replaceMillis, long joinMillis) {
                 : "";
     }
 
-    /// {@return the size below which a gang waits for its replacements} Roles go on without each other.
+    /// {@return the size below which a gang waits for its replacements} Roles go on without each
+    /// other.
     public static int minWorkers(JobSpec job) {
-        if (!job.programs().isEmpty()) { return 0; }
+        if (!job.programs().isEmpty()) {
+            return 0;
+        }
         return job.elastic().active() ? job.elastic().minWorkers() : job.workers();
     }
 }

@@ -17,7 +17,13 @@ import java.util.TreeMap;
 /// @param peers by rank; during a move, the old worker of a rank and then the new one
 /// @param addresses the named ports of all roles, by role, name and rank
 public record Membership(
-        int generation, int width, int minWorkers, int group, boolean finishing, List<Peer> peers, List<Address> addresses) {
+        int generation,
+        int width,
+        int minWorkers,
+        int group,
+        boolean finishing,
+        List<Peer> peers,
+        List<Address> addresses) {
 
     public static final Membership FIRST = of(0);
 
@@ -42,7 +48,13 @@ public record Membership(
     }
 
     /// Of a gang whose roles have no programs.
-    public Membership(int generation, int width, int minWorkers, int group, boolean finishing, List<Peer> peers) {
+    public Membership(
+            int generation,
+            int width,
+            int minWorkers,
+            int group,
+            boolean finishing,
+            List<Peer> peers) {
         this(generation, width, minWorkers, group, finishing, peers, List.of());
     }
 
@@ -55,7 +67,9 @@ public record Membership(
     public SortedMap<String, SortedMap<String, List<String>>> addressesByRole() {
         var all = new TreeMap<String, SortedMap<String, List<String>>>();
         for (Address one : addresses) {
-            all.computeIfAbsent(one.role(), _ -> new TreeMap<>()).computeIfAbsent(one.name(), _ -> new ArrayList<>()).add(one.text());
+            all.computeIfAbsent(one.role(), _ -> new TreeMap<>())
+                    .computeIfAbsent(one.name(), _ -> new ArrayList<>())
+                    .add(one.text());
         }
         return all;
     }

@@ -151,7 +151,11 @@ public final class ElasticGrowth {
                 view.search(
                         run,
                         () ->
-                                place(placer, one.gang, one.gang.job().spec(), step,
+                                place(
+                                        placer,
+                                        one.gang,
+                                        one.gang.job().spec(),
+                                        step,
                                         one.gang.job().avoidNodes(),
                                         one.target));
         for (Allocation place : places) {
@@ -166,7 +170,12 @@ public final class ElasticGrowth {
     /// {@return places for more workers of a running gang, which stay taken; empty when there are
     /// none}
     public static List<Allocation> place(
-            Placer placer, RunningGang gang, JobSpec spec, int step, List<Integer> avoided, Target target) {
+            Placer placer,
+            RunningGang gang,
+            JobSpec spec,
+            int step,
+            List<Integer> avoided,
+            Target target) {
         Shape.Key key = Shape.Key.of(spec, avoided, false).withoutSpares(step);
         List<Allocation> members = gang.members();
         List<Allocation> places =

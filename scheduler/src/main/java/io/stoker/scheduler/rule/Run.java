@@ -149,7 +149,9 @@ public record Run(
     }
 
     public Run withSpec(JobSpec value) {
-        return value == spec ? this : new Run(kind, jobId, value, places, fromAt, delayMillis, runMillis, maxMillis);
+        return value == spec
+                ? this
+                : new Run(kind, jobId, value, places, fromAt, delayMillis, runMillis, maxMillis);
     }
 
     public Run withRunMillis(long millis) {

@@ -181,9 +181,13 @@ final class OrderWire {
                 .setFinishing(m.finishing());
     }
 
-
     private static GangMembership.Address address(Membership.Address one) {
-        return GangMembership.Address.newBuilder().setRole(one.role()).setName(one.name()).setRank(one.rank()).setHost(one.host()).setPort(one.port()).build();
+        return GangMembership.Address.newBuilder()
+                .setRole(one.role())
+                .setName(one.name())
+                .setRank(one.rank())
+                .setHost(one.host())
+                .setPort(one.port())
+                .build();
     }
-
 }

@@ -61,14 +61,16 @@ public final class PrivateNames {
                 .filter(one ->
                         (all
                                         || named.containsKey(one.getKey())
-                                        || looksLikeCredential(RolePrograms.plainName(one.getKey()), one.getValue()))
+                                        || looksLikeCredential(
+                                                RolePrograms.plainName(one.getKey()),
+                                                one.getValue()))
                                 && !isReadByController(one.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     public static boolean isReadByController(String stored) {
- String name = RolePrograms.plainName(stored);
+        String name = RolePrograms.plainName(stored);
         return name.startsWith(JobSpec.SECRET)
                 || SLURM_OPTION.matcher(name).matches()
                 || ReservedNames.setter(name).isPresent()

@@ -24,12 +24,21 @@ import org.jspecify.annotations.Nullable;
 /// @param replaceable whether the job has that scope
 /// @param roles the job's, in rank order
 /// @param programs whether they have their own programs
-public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> workers, List<Role> roles, boolean programs) {
+public record Ranks(
+        boolean replaceable,
+        Roster roster,
+        List<WorkerImage> workers,
+        List<Role> roles,
+        boolean programs) {
     private static final Ranks PLAIN = new Ranks(false, Roster.NONE, List.of(), List.of(), false);
 
     public static Ranks of(JobImage job, AttemptImage attempt) {
         return new Ranks(
-                WorkerRetries.ofJobOrRoles(job.spec()).isPresent(), attempt.roster(), attempt.workers(), job.spec().workload().standsForPods() ? List.of() : job.spec().roles(), !job.spec().programs().isEmpty());
+                WorkerRetries.ofJobOrRoles(job.spec()).isPresent(),
+                attempt.roster(),
+                attempt.workers(),
+                job.spec().workload().standsForPods() ? List.of() : job.spec().roles(),
+                !job.spec().programs().isEmpty());
     }
 
     /// {@return the ranks of an attempt; member numbers when it is not kept any more}
@@ -83,8 +92,8 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
         return roles.isEmpty() ? null : roles.get(RolePrograms.indexOf(roles, rank(member))).name();
     }
 
-    /// {@return the workers that `server` names by their role, or the one that `server.1` names by its
-    /// `STOKER_ROLE_RANK`} A number is a rank, whatever the roles are called.
+    /// {@return the workers that `server` names by their role, or the one that `server.1` names by
+    /// its `STOKER_ROLE_RANK`} A number is a rank, whatever the roles are called.
     public List<WorkerImage> ofRole(String name) {
         int first = 0;
         for (Role role : name.matches("all|m?\\d+") ? List.<Role>of() : roles) {
@@ -94,7 +103,10 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
                 List<WorkerImage> named =
                         current().stream()
                                 .filter(one -> role.name().equals(role(one.allocation().rank())))
-                                .filter(one -> name.equals(role.name()) || name.equals(role.name() + "." + (rank(one) - from)))
+                                .filter(one ->
+                                        name.equals(role.name())
+                                                || name.equals(
+                                                        role.name() + "." + (rank(one) - from)))
                                 .toList();
                 if (!named.isEmpty()) {
                     return named;
@@ -108,7 +120,10 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
     public String orRoles() {
         return roles.stream()
                 .map(role -> "%s (%s)".formatted(role.name(), Plural.of(role.workers(), "worker")))
-                .collect(Collectors.collectingAndThen(Collectors.joining(", "), all -> all.isEmpty() ? "" : " or one of the roles " + all));
+                .collect(
+                        Collectors.collectingAndThen(
+                                Collectors.joining(", "),
+                                all -> all.isEmpty() ? "" : " or one of the roles " + all));
     }
 
     /// {@return the worker that `3` names by its rank, or `m3` by its member number}

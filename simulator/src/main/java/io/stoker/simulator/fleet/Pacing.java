@@ -48,7 +48,7 @@ final class Pacing implements PacedWork.World {
     /// {@return what the gang of this worker has to do}
     SharedWork work(SimulatedWorker worker, Order.StartWorker order) {
         Membership membership = order.gang().membership();
-if (!membership.peers().isEmpty() && !membership.hasRoles()) {
+        if (!membership.peers().isEmpty() && !membership.hasRoles()) {
             return new ReplacingWork(
                     worker,
                     order.spec().workers(),
@@ -64,7 +64,8 @@ if (!membership.peers().isEmpty() && !membership.hasRoles()) {
                 new PacedWork(
                         worker.keptMillis,
                         startMillis,
-                        worker.runMillis - startMillis, RolePrograms.awaitedWorkers(order.spec()),
+                        worker.runMillis - startMillis,
+                        RolePrograms.awaitedWorkers(order.spec()),
                         order.spec().elastic().active(),
                         this);
         work.stated = worker.checkpoint;

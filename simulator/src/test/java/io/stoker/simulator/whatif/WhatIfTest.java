@@ -1,10 +1,5 @@
 package io.stoker.simulator.whatif;
 
-import io.stoker.model.Role;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.stoker.model.capacity.WorkerRequest;
-import io.stoker.model.capacity.GpuRequest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -17,18 +12,21 @@ import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Role;
+import io.stoker.model.RoleProgramBuilder;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.PodCommand;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.StateImage;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSpec;
-import io.stoker.model.RoleProgramBuilder;
 import io.stoker.model.plan.GangPlacement;
 import io.stoker.model.plan.Plan;
 import io.stoker.model.policy.PolicySpec;
@@ -41,6 +39,8 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clusters small enough to know by hand what would happen.
 class WhatIfTest {
@@ -102,14 +102,24 @@ class WhatIfTest {
     @ValueSource(booleans = {false, true})
     void aJobEndsWithItsPrimaryRole(boolean running) {
         var half = new WorkerRequest(new GpuRequest(1, 500, 0, List.of()), 0, 0);
-        JobSpec spec = JobSpec.builder("rl").workers(2)
-                .roles(List.of(new Role("server", 1, half), new Role("trainer", 1, half)))
-                .programs(List.of(RoleProgramBuilder.builder(Role.Program.OF_JOB).group(1).build(), RoleProgramBuilder.builder(Role.Program.OF_JOB).primary(true).build()))
-                .build();
+        JobSpec spec =
+                JobSpec.builder("rl")
+                        .workers(2)
+                        .roles(List.of(new Role("server", 1, half), new Role("trainer", 1, half)))
+                        .programs(
+                                List.of(
+                                        RoleProgramBuilder.builder(Role.Program.OF_JOB)
+                                                .group(1)
+                                                .build(),
+                                        RoleProgramBuilder.builder(Role.Program.OF_JOB)
+                                                .primary(true)
+                                                .build()))
+                        .build();
         long id = apply(new Command.SubmitJob(now, spec, Optional.empty())).subject();
         runMillis.put(id, 100_000L);
         if (running) {
-            var places = List.of(new Allocation(0, 0, 1, 500, 0, 0), new Allocation(1, 0, 1, 500, 0, 0));
+            var places =
+                    List.of(new Allocation(0, 0, 1, 500, 0, 0), new Allocation(1, 0, 1, 500, 0, 0));
             apply(new Command.CommitPlan(now, new Plan(List.of(new GangPlacement(id, places)))));
             places.forEach(one -> apply(new Command.ReportWorkerStarted(now, id, 1, one.rank())));
         }

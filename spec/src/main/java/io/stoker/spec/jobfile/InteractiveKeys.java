@@ -22,12 +22,15 @@ final class InteractiveKeys {
 
     static List<String> ports(Fields fields) {
         List<String> ports = fields.texts("ports").orElse(List.of());
-        if (!Interactive.of(Map.of(Interactive.PORTS, String.join(",", ports))).ports().equals(ports)) {
-                fields.wrong(
-                        "ports",
-                        "expected at most %d different names of up to 15 lower-case letters and digits, such as [jupyter], found %s; the node chooses the numbers"
-                                .formatted(Interactive.MAX_PORTS, ports));
-                return List.of(); }
+        if (!Interactive.of(Map.of(Interactive.PORTS, String.join(",", ports)))
+                .ports()
+                .equals(ports)) {
+            fields.wrong(
+                    "ports",
+                    "expected at most %d different names of up to 15 lower-case letters and digits, such as [jupyter], found %s; the node chooses the numbers"
+                            .formatted(Interactive.MAX_PORTS, ports));
+            return List.of();
+        }
         return ports;
     }
 

@@ -234,7 +234,8 @@ final class JobDecoder {
         Optional<Tree> run = fields.tree("run");
         List<String> arguments = fields.texts("args").orElse(List.of());
         if (!arguments.isEmpty() && run.filter(Tree.Scalar.class::isInstance).isEmpty()) {
-            fields.wrong("args", "needs run as a text; if run is a list, append the arguments to it");
+            fields.wrong(
+                    "args", "needs run as a text; if run is a list, append the arguments to it");
         }
         return run.map(tree -> run(fields, tree, arguments));
     }
@@ -324,7 +325,10 @@ final class JobDecoder {
     private static List<String> privateNames(Fields fields, Set<String> own, JobSpec start) {
         var named = new TreeSet<>(fields.texts("privateEnv").orElse(List.of()));
         List<String> hidden =
-                Stream.concat(own.stream(), start.environment().keySet().stream().filter(RolePrograms::isOfRole))
+                Stream.concat(
+                                own.stream(),
+                                start.environment().keySet().stream()
+                                        .filter(RolePrograms::isOfRole))
                         .filter(name -> named.contains(RolePrograms.plainName(name)))
                         .toList();
         hidden.stream().map(RolePrograms::plainName).toList().forEach(named::remove);

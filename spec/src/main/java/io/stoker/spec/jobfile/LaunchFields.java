@@ -49,7 +49,8 @@ final class LaunchFields {
     }
 
     /// Reads the keys that a role has too.
-    static JobSpec readForRole(Fields fields, JobSpec job) { JobSpec chosen = launcher(fields, job);
+    static JobSpec readForRole(Fields fields, JobSpec job) {
+        JobSpec chosen = launcher(fields, job);
         if (chosen.launch().launcher() == Launcher.RANKS
                 && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) {
             chosen = with(chosen, JobFeature.JAX, "1");
@@ -234,10 +235,9 @@ final class LaunchFields {
                     case Workload.Builtin _ -> List.of();
                 };
         return words.stream()
-                        .limit(3)
-                        .map(word -> word.substring(word.lastIndexOf('/') + 1))
-                        .anyMatch(STARTERS::contains);
-        
+                .limit(3)
+                .map(word -> word.substring(word.lastIndexOf('/') + 1))
+                .anyMatch(STARTERS::contains);
     }
 
     private static Map<String, Launcher> launchers() {

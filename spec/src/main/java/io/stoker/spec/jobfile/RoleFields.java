@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Reads `roles`: sub-groups of a gang whose workers need or run different things. Each says what its
-/// workers need as a job does; the gang is all of them together, ranks in the order of the list.
+/// Reads `roles`: sub-groups of a gang whose workers need or run different things. Each says what
+/// its workers need as a job does; the gang is all of them together, ranks in the order of the
+/// list.
 final class RoleFields {
 
     private static final List<String> SAID_BY_ROLES =
@@ -56,7 +57,7 @@ final class RoleFields {
             WorkerRequest worker = named.worker();
             labels.putAll(named.select(SelectorField.read(entry, job, name), name).labels());
             programs.add(RoleProgramFields.read(entry, workers));
-entry.finish();
+            entry.finish();
             Role role =
                     entry.made(
                             "name",
@@ -72,8 +73,19 @@ entry.finish();
                             .formatted(together, job.workers()));
             return job;
         }
-        JobSpec sized = fields.made("roles", job, () -> job.toBuilder().workers((int) Math.min(together, Integer.MAX_VALUE)).roles(roles).labels(labels).build());
-        return sized.roles().isEmpty() || programs.stream().allMatch(RoleProgramFields::isEmpty) ? sized : withPrograms(sized);
+        JobSpec sized =
+                fields.made(
+                        "roles",
+                        job,
+                        () ->
+                                job.toBuilder()
+                                        .workers((int) Math.min(together, Integer.MAX_VALUE))
+                                        .roles(roles)
+                                        .labels(labels)
+                                        .build());
+        return sized.roles().isEmpty() || programs.stream().allMatch(RoleProgramFields::isEmpty)
+                ? sized
+                : withPrograms(sized);
     }
 
     private JobSpec withPrograms(JobSpec job) {
@@ -82,22 +94,43 @@ entry.finish();
         for (int i = 0; i < programs.size(); i++) {
             String role = job.roles().get(i).name();
             if (!role.matches("[A-Za-z0-9_-]+") || !taken.add(RolePrograms.inVariable(role))) {
-                entries.get(i).wrong("name", "expected letters, digits, - and _ that give a STOKER_ADDRESS_ variable of its own, found %s; rename the role".formatted(role));
+                entries.get(i)
+                        .wrong(
+                                "name",
+                                "expected letters, digits, - and _ that give a STOKER_ADDRESS_ variable of its own, found %s; rename the role"
+                                        .formatted(role));
             }
-            programs.get(i).variables().forEach((name, value) -> variables.put(RolePrograms.variable(role, name), value));
+            programs.get(i)
+                    .variables()
+                    .forEach((name, value) ->
+                            variables.put(RolePrograms.variable(role, name), value));
         }
-        return job.toBuilder().programs(programs.stream().map(RoleProgramFields::program).toList()).environment(variables).build();
+        return job.toBuilder()
+                .programs(programs.stream().map(RoleProgramFields::program).toList())
+                .environment(variables)
+                .build();
     }
 
-    /// {@return what the job runs} Where every role has its own `run`, that of the first primary role stands for the job.
+    /// {@return what the job runs} Where every role has its own `run`, that of the first primary
+    /// role stands for the job.
     Workload workloadOfJob() {
-        if (programs.isEmpty() || programs.stream().anyMatch(one -> one.program().run().isEmpty())) {
+        if (programs.isEmpty()
+                || programs.stream().anyMatch(one -> one.program().run().isEmpty())) {
             return JobDecoder.workload(fields);
         }
         Workload lead =
-                programs.stream().map(RoleProgramFields::program).filter(Role.Program::primary).findFirst().orElse(programs.getFirst().program()).run().orElseThrow();
-        if ((fields.has("run") || fields.has("args") || fields.has("workload")) && !JobDecoder.workload(fields).equals(lead)) {
-            fields.wrong(fields.has("workload") ? "workload" : "run", "has no effect, since every role has its own run; change it there");
+                programs.stream()
+                        .map(RoleProgramFields::program)
+                        .filter(Role.Program::primary)
+                        .findFirst()
+                        .orElse(programs.getFirst().program())
+                        .run()
+                        .orElseThrow();
+        if ((fields.has("run") || fields.has("args") || fields.has("workload"))
+                && !JobDecoder.workload(fields).equals(lead)) {
+            fields.wrong(
+                    fields.has("workload") ? "workload" : "run",
+                    "has no effect, since every role has its own run; change it there");
         }
         return lead;
     }
@@ -107,21 +140,37 @@ entry.finish();
         if (job.programs().isEmpty()) {
             return job;
         }
-        String conflict =
-                service ? "a service"
-                        : fields.has("map") ? "map"
-                        : "";
+        String conflict = service ? "a service" : fields.has("map") ? "map" : "";
         if (job.realm() == Realm.REAL && job.workload() instanceof Workload.Builtin builtin) {
-            entries.stream().filter(entry -> Stream.of("run", "setup", "image").anyMatch(entry::has)).findFirst()
-                    .ifPresent(_ -> fields.wrong("workload", "expected run beside roles with run, setup or image, found the built-in workload " + builtin.executor()));
+            entries.stream()
+                    .filter(entry -> Stream.of("run", "setup", "image").anyMatch(entry::has))
+                    .findFirst()
+                    .ifPresent(_ ->
+                            fields.wrong(
+                                    "workload",
+                                    "expected run beside roles with run, setup or image, found the built-in workload "
+                                            + builtin.executor()));
         }
         if (!conflict.isEmpty()) {
-            fields.wrong("roles", "with %s, roles differ only in what their workers need; remove their other keys".formatted(conflict));
+            fields.wrong(
+                    "roles",
+                    "with %s, roles differ only in what their workers need; remove their other keys"
+                            .formatted(conflict));
         }
-        long addresses = IntStream.range(0, programs.size()).mapToLong(i -> (long) job.roles().get(i).workers() * RolePrograms.ports(job, i).size()).sum();
+        long addresses =
+                IntStream.range(0, programs.size())
+                        .mapToLong(i ->
+                                (long) job.roles().get(i).workers()
+                                        * RolePrograms.ports(job, i).size())
+                        .sum();
         if (addresses > MAX_ADDRESSES) {
-            fields.wrong("roles", "expected at most %d ports over all workers, found %d; name fewer, or use fewer workers".formatted(MAX_ADDRESSES, addresses));
+            fields.wrong(
+                    "roles",
+                    "expected at most %d ports over all workers, found %d; name fewer, or use fewer workers"
+                            .formatted(MAX_ADDRESSES, addresses));
         }
-        return job.toBuilder().programs(programs.stream().map(one -> one.withRestarts(job)).toList()).build();
+        return job.toBuilder()
+                .programs(programs.stream().map(one -> one.withRestarts(job)).toList())
+                .build();
     }
 }

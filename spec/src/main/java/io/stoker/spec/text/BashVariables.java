@@ -1,8 +1,8 @@
 package io.stoker.spec.text;
 
-import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.Matrix;
+import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.feature.ShellTexts;
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.stoker.spec.text;
 
-import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.feature.Matrix;
+import io.stoker.model.feature.RoleJobs;
 import io.stoker.model.feature.VariablePrefix;
 import io.stoker.model.gang.WholeNodes;
 import io.stoker.model.gang.WorkerSplit;

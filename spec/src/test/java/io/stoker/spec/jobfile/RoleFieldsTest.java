@@ -1,21 +1,22 @@
 package io.stoker.spec.jobfile;
 
-import io.stoker.spec.document.Format;
-import io.stoker.model.Workload;
-import io.stoker.model.LaunchRules;
-import java.util.List;
-import io.stoker.model.feature.RoleJobs;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.stoker.model.JobSpec;
-import java.util.Map;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.Workload;
+import io.stoker.model.feature.RoleJobs;
+import io.stoker.model.feature.SetupCommand;
+import io.stoker.spec.document.FileProblem;
+import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Trees;
 import java.util.ArrayList;
-import io.stoker.model.feature.SetupCommand;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import io.stoker.spec.document.FileProblem;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class RoleFieldsTest {
     private static final String JOB =
@@ -30,7 +31,8 @@ class RoleFieldsTest {
             """;
 
     private static JobSpec read(String text, List<FileProblem> problems) throws MalformedException {
-        return JobFile.read(Trees.read(text, Format.YAML), new JobFile.Defaults(0, "ada"), problems).spec();
+        return JobFile.read(Trees.read(text, Format.YAML), new JobFile.Defaults(0, "ada"), problems)
+                .spec();
     }
 
     private static JobSpec read(String text) throws MalformedException {
@@ -48,17 +50,26 @@ class RoleFieldsTest {
         JobSpec trainer = RoleJobs.each(job).getLast();
         assertThat(server.workload()).isEqualTo(new Workload.Script("serve"));
         assertThat(server.launch().image()).isEqualTo("engine");
-        assertThat(server.environment()).containsOnly(Map.entry("A", "job"), Map.entry("B", "own"), Map.entry(SetupCommand.VARIABLE, "fetch"));
+        assertThat(server.environment())
+                .containsOnly(
+                        Map.entry("A", "job"),
+                        Map.entry("B", "own"),
+                        Map.entry(SetupCommand.VARIABLE, "fetch"));
         assertThat(server.stop().savesOnNotice()).isFalse();
-        assertThat(trainer.launch()).isEqualTo(new LaunchRules(LaunchRules.Launcher.RANKS, 4, "base"));
-        assertThat(trainer.environment()).containsOnly(Map.entry("A", "job"), Map.entry("B", "job"));
+        assertThat(trainer.launch())
+                .isEqualTo(new LaunchRules(LaunchRules.Launcher.RANKS, 4, "base"));
+        assertThat(trainer.environment())
+                .containsOnly(Map.entry("A", "job"), Map.entry("B", "job"));
         assertThat(trainer.stop().savesOnNotice()).isTrue();
         assertThat(job.privateVariables().names()).containsOnly("B", "role:server:B");
     }
 
     @Test
     void rolesThatDifferOnlyInNeedsHaveNoPrograms() throws MalformedException {
-        assertThat(read("{run: x, ports: [web], roles: [{name: a b}, {name: c, gpus: 1}]}").programs()).isEmpty();
+        assertThat(
+                        read("{run: x, ports: [web], roles: [{name: a b}, {name: c, gpus: 1}]}")
+                                .programs())
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -77,7 +88,10 @@ class RoleFieldsTest {
                     ports: [http] | primary: true | 0
                     """)
     void workersThatRestartTogether(String own, String other, int group) throws MalformedException {
-        JobSpec job = read("{run: x, roles: [{name: a, workers: 4, %s}, {name: b, %s}]}".formatted(own, other));
+        JobSpec job =
+                read(
+                        "{run: x, roles: [{name: a, workers: 4, %s}, {name: b, %s}]}"
+                                .formatted(own, other));
 
         assertThat(job.programs().getFirst().group()).isEqualTo(group);
     }
@@ -104,9 +118,11 @@ class RoleFieldsTest {
 
         read("{" + keys + "}", problems);
 
-        assertThat(problems).singleElement().satisfies(one -> {
-            assertThat(one.pointer()).isEqualTo(pointer);
-            assertThat(one.message()).contains(message);
-        });
+        assertThat(problems)
+                .singleElement()
+                .satisfies(one -> {
+                    assertThat(one.pointer()).isEqualTo(pointer);
+                    assertThat(one.message()).contains(message);
+                });
     }
 }

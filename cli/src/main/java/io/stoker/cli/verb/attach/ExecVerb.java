@@ -37,7 +37,8 @@ public final class ExecVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "A running job's id or name.");
-        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank"); RoleOption.declare(spec);
+        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
+        RoleOption.declare(spec);
         Options.flag(
                 spec,
                 "Allocate a terminal; this is the default for an interactive shell.",

@@ -52,7 +52,8 @@ public final class PortForwardVerb extends NamedVerb {
                 spec,
                 "JOB [LOCAL:]PORT",
                 "PORT is a number or a name from the job's `ports`. LOCAL is the same number by default, and any free one for a name or 0.");
-        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank"); RoleOption.declare(spec);
+        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
+        RoleOption.declare(spec);
         Options.server(spec);
     }
 
@@ -69,7 +70,8 @@ public final class PortForwardVerb extends NamedVerb {
         String port = mapping.group(2);
         String local =
                 Objects.requireNonNullElse(mapping.group(1), port.matches("\\d+") ? port : "");
-        Query query = Query.NONE.with("port", port).with("rank", RoleOption.rank(arguments).orElse(null));
+        Query query =
+                Query.NONE.with("port", port).with("rank", RoleOption.rank(arguments).orElse(null));
         StokerClient client = Servers.client(arguments, session);
         String id = new JobNames(client, session).one(words.getFirst(), JobNames.Match.UNFINISHED);
         JobInput.awaitStart(new Reconnect(client, session), id, new WaitNotes(session)::note);

@@ -25,7 +25,9 @@ record JobPaths(Session session) {
                                         ? new Json.Arr(items.stream().map(this::path).toList())
                                         : path(paths)));
         if (job.get("roles") instanceof Json.Arr(var roles)) {
-            job.put("roles", new Json.Arr(roles.stream().map(role -> withPath(role, "image")).toList()));
+            job.put(
+                    "roles",
+                    new Json.Arr(roles.stream().map(role -> withPath(role, "image")).toList()));
         }
         expand(job, "output", "file");
         expand(job, "checkpoint", "path");

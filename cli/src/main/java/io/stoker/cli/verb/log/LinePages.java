@@ -346,7 +346,8 @@ public final class LinePages {
         return session.ink().dim(TIME.format(LocalZone.at(at))) + " ";
     }
 
-    private String rank(int rank, @Nullable String role) { String text = "[" + rank + (role == null ? "" : " " + role) + "] ";
+    private String rank(int rank, @Nullable String role) {
+        String text = "[" + rank + (role == null ? "" : " " + role) + "] ";
         return switch (rank % 3) {
             case 0 -> session.ink().cyan(text);
             case 1 -> session.ink().yellow(text);

@@ -290,7 +290,9 @@ final class LineReads {
 
     private static List<WorkerImage> workers(String asked, JobImage job, Ranks ranks) {
         List<WorkerImage> workers = ranks.current();
-        if (!ranks.ofRole(asked).isEmpty()) { workers = ranks.ofRole(asked); } else if (asked.matches("m\\d+")) {
+        if (!ranks.ofRole(asked).isEmpty()) {
+            workers = ranks.ofRole(asked);
+        } else if (asked.matches("m\\d+")) {
             workers = ranks.find(asked).stream().toList();
         } else if (!asked.equals("all")) {
             RankSet named =
@@ -298,7 +300,8 @@ final class LineReads {
                             .orElseThrow(() ->
                                     Problem.parameter(
                                             "rank",
-                                            "expected all, or ranks such as 3 or 0-7,12%s, found %s".formatted(ranks.orRoles(), asked)));
+                                            "expected all, or ranks such as 3 or 0-7,12%s, found %s"
+                                                    .formatted(ranks.orRoles(), asked)));
             workers = workers.stream().filter(one -> named.has(ranks.rank(one))).toList();
         }
         if (workers.isEmpty()) {
@@ -411,7 +414,8 @@ final class LineReads {
                 Instant.ofEpochMilli(one.line().at()).toString(),
                 one.line().text(),
                 read.isOpen(one),
-                read.ranks().member(one.rank()), read.ranks().programs() ? read.ranks().role(one.rank()) : null);
+                read.ranks().member(one.rank()),
+                read.ranks().programs() ? read.ranks().role(one.rank()) : null);
     }
 
     private LogLines.MissingRank missing(Ranks ranks, Allocation worker, Missing why) {

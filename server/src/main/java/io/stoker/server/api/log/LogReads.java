@@ -148,11 +148,14 @@ final class LogReads {
             }
             return workers;
         }
-        return Optional.of(ranks.ofRole(rank)).filter(named -> !named.isEmpty() && named.size() <= MOST_RANKS).or(() -> ranks.find(rank).map(List::of))
+        return Optional.of(ranks.ofRole(rank))
+                .filter(named -> !named.isEmpty() && named.size() <= MOST_RANKS)
+                .or(() -> ranks.find(rank).map(List::of))
                 .orElseThrow(() ->
                         Problem.parameter(
                                 "rank",
-                                "expected all or 0 to %d%s, found %s".formatted(workers.size() - 1, ranks.orRoles(), rank)));
+                                "expected all or 0 to %d%s, found %s"
+                                        .formatted(workers.size() - 1, ranks.orRoles(), rank)));
     }
 
     private static Piece piece(Asked asked, Optional<Long> tail) {

@@ -42,7 +42,10 @@ public final class LogRoutes implements ResourceApi {
                                 request -> logs.read(request, JobNumbers.job(request, views)))
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
-                        .query("rank", "string", "a rank, a role such as server or server.1, a member such as m4, or all (default)")
+                        .query(
+                                "rank",
+                                "string",
+                                "a rank, a role such as server or server.1, a member such as m4, or all (default)")
                         .query("attempt", "integer", "which attempt, default the newest")
                         .query("epoch", "integer", "which attempt, by its epoch")
                         .query("offset", "integer", "bytes from the start, negative from the end")

@@ -132,7 +132,10 @@ public final class TunnelRoutes implements ResourceApi {
                 .needs(AccessRole.SUBMITTER)
                 .from(Route.Source.LEADER)
                 .audited()
-                .query("rank", "string", "a rank, a role such as server or server.1, or a member such as m4; default the first");
+                .query(
+                        "rank",
+                        "string",
+                        "a rank, a role such as server or server.1, or a member such as m4; default the first");
     }
 
     public static void requireUpgrade(Request request) {
@@ -286,13 +289,20 @@ public final class TunnelRoutes implements ResourceApi {
                         one.state() != WorkerState.SPARE
                                 && (one.member() || files && ranks.replaceable());
         List<WorkerImage> workers = ranks.current().stream().filter(usable).toList();
-        Optional<String> name = query.value("rank").filter(text -> text.matches("m\\d+") || !ranks.roles().isEmpty())
+        Optional<String> name =
+                query.value("rank")
+                        .filter(text -> text.matches("m\\d+") || !ranks.roles().isEmpty())
                         .or(() -> query.number("rank").map(String::valueOf));
         if (name.isEmpty()) {
             return workers.getFirst().allocation();
         }
         List<WorkerImage> ofRole = ranks.ofRole(name.get());
-        Optional<WorkerImage> found = ofRole.stream().filter(usable).findFirst().or(() -> ofRole.stream().findFirst()).or(() -> ranks.find(name.get()));
+        Optional<WorkerImage> found =
+                ofRole.stream()
+                        .filter(usable)
+                        .findFirst()
+                        .or(() -> ofRole.stream().findFirst())
+                        .or(() -> ranks.find(name.get()));
         return found.filter(usable)
                 .map(WorkerImage::allocation)
                 .orElseThrow(() ->
@@ -301,7 +311,10 @@ public final class TunnelRoutes implements ResourceApi {
                                 found.isPresent() && ranks.replaceable()
                                         ? "%s has no running worker; `stoker job` shows its replacement"
                                                 .formatted(name.get())
-                                        : "expected 0 to %d%s, found %s".formatted(ranks.rank(workers.getLast()), ranks.orRoles(),
+                                        : "expected 0 to %d%s, found %s"
+                                                .formatted(
+                                                        ranks.rank(workers.getLast()),
+                                                        ranks.orRoles(),
                                                         name.get())));
     }
 
