@@ -5,6 +5,7 @@
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 # piece: cards 120s shared cards_one_worker cards_packed_gang cards_step late_worker_example
+# piece: sweep 200s shared sweep_example
 # piece: protocol 180s shared failover_protocol
 # piece: warm 280s shared failover_warm
 # piece: resume 200s shared failover_resume
@@ -19,6 +20,7 @@
 # piece: cases 180s alone failover_cases
 # piece: faults 340s alone failover_faults
 # needs: jq jq
+# needs: curl curl
 # needs: g++ g++
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh
@@ -179,6 +181,20 @@ late_worker_example() {
   timeout 150 "$stoker" submit late-worker.yaml -e BACKEND=gloo --wait >"$work/job.out" 2>&1 || fail "the check of a late worker"
 }
 
+# From a search to a served model, as docs/jobs/sweeps.md does it.
+sweep_example() {
+  cp "$programs"/../../../examples/sweep/*.{py,yaml} .
+  timeout 900 "$stoker" submit workflow.yaml --wait >"$work/job.out" 2>&1 || fail "the workflow of the sweep"
+  cli tasks tune -o json >tasks.json
+  jq -e '[.items[].state] | unique == ["COMPLETED", "STOPPED"]' tasks.json >/dev/null || fail "$(cli tasks tune)"
+  local best answer
+  best=$(jq -r '.items | map(select(.state == "COMPLETED")) | min_by(.metrics.eval_loss) | select(.best).values.LR' tasks.json)
+  [[ $best && $(cli logs evaluate) = *"LR=$best "* ]] || fail "expected the best task's LR=$best: $(cli logs evaluate)"
+  answer=$(curl -sS "http://127.0.0.1:$((http + 3))/s/sorter/sort/314159")
+  [[ $answer = 113459 ]] || fail "expected 113459 from the service, found $answer"
+  cli service delete sorter >/dev/null
+}
+
 submitit_map_array() {
   timeout 150 python "$programs/sweep.py" >"$work/job.out" 2>&1 || fail "submitit: $(tail -n 5 logs/*.err)"
 }
@@ -217,7 +233,7 @@ failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transf
   failover_protocol failover_warm failover_rescue failover_rescue_frameworks \
   failover_replacement failover_cases failover_faults lightning_default_launcher \
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array \
-  cards_{one_worker,packed_gang,step} late_worker_example
+  cards_{one_worker,packed_gang,step} late_worker_example sweep_example
 for check; do
   echo "-- $check (at $SECONDS s)"
   [[ $check = failover_* || -v pids[up] ]] || start_single_node

@@ -6,7 +6,7 @@ export const RANGES = [[15, '15 min'], [60, '1 h'], [360, '6 h'], [1440, '24 h']
 const RELOAD_MILLIS = 60_000;
 const MAX_OWN_SAMPLES = 1_800;
 
-export const SERIES = {
+const SERIES = {
   allocated: (c) => ratio(c.gpus.heldMilli, c.gpus.total * 1000),
   busy: (c) => c.telemetry?.utilizationRatio ?? null,
   pending: (c) => c.jobs.pending,

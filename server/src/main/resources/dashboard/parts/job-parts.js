@@ -2,11 +2,11 @@
 import { html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { between, duration, now, trim } from '../core/format.js';
+import { words } from '../core/states.js';
 import { clockMark } from './marks.js';
 
 const MOST_ROWS = 200;
 const time = (text) => (text ? Date.parse(text) : 0);
-const words = (cause) => cause?.toLowerCase().replaceAll('_', ' ');
 
 export function attemptsTable(attempts) {
   return html`<table><thead><tr><th class="num">#</th><th>Placed</th><th class="num">Ran</th><th>Nodes</th><th>Ended by</th><th>Message</th></tr></thead>

@@ -1,7 +1,7 @@
 // One row of the table of jobs.
 import { html } from '../core/part.js';
 import { link } from '../core/router.js';
-import { isLive } from '../core/states.js';
+import { isLive, words } from '../core/states.js';
 import { count, duration } from '../core/format.js';
 import { icon } from './icons.js';
 import { requestText } from './job-words.js';
@@ -52,7 +52,7 @@ function where(status) {
   if (status.reason) return '';
   const more = status.nodeCount - Math.min(3, status.nodes.length);
   return html`<span class="mono muted">${status.nodes.slice(0, 3).join(' ')}${more > 0 ? ` +${more}` : ''}</span>${
-    !isLive(status.state) && status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${status.cause.toLowerCase().replaceAll('_', ' ')}</span>` : ''}`;
+    !isLive(status.state) && status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${words(status.cause)}</span>` : ''}`;
 }
 
 function actions(job, act) {

@@ -481,7 +481,12 @@ public enum PlantedBug {
             "ended jobs stay whatever their size",
             "ended-jobs-unbounded",
             givesNothing("control.state.LargeJobs", "surplus", "surplus")),
-    UNCHANGED_POOL_WRITTEN(
+    SEARCH_KEEPS_TOO_FEW(
+2,
+"a search keeps one trial at each rung",
+"strong-trial-stopped",
+gives("model.search.SearchProgress", "weakAt", "max", 1)),
+UNCHANGED_POOL_WRITTEN(
             7,
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",

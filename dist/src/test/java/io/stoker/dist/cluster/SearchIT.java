@@ -19,7 +19,6 @@ class SearchIT {
               tune:
                 gpus: 0
                 cpus: 0.1
-                array: "%2"
                 matrix: {X: [1, 2, 8, 9]}
                 search: {metric: loss, goal: min}
                 result: model
@@ -48,10 +47,10 @@ class SearchIT {
             assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
             assertThat(shell.run("logs", "next").out()).contains("X=2 model 2");
             assertThat(shell.run("tasks", "tune").out())
-                    .containsPattern("_1 +COMPLETED .* 0.7 +best")
-                    .containsPattern("_3 +STOPPED");
+                    .containsPattern("COMPLETED +best +0 +2 .* 0.7")
+                    .containsPattern("STOPPED .* 9 ");
             assertThat(shell.run("job", "tune").out())
-                    .contains("4, 2 succeeded, 2 stopped", "_1, loss 0.7, X=2");
+                    .contains("4, 2 succeeded, 2 stopped", ", loss 0.7, X=2");
             assertThat(shell.run("results").out()).contains("model");
         } finally {
             cluster.stop();

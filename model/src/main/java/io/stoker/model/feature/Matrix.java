@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A job's `matrix`: named lists and ranges of values. The task with index N of its array gets the
-/// Nth combination as variables, and the last name changes fastest. With `search.trials`, it gets
-/// the Nth draw.
+/// Nth combination as variables, and the last name changes fastest. A search may shuffle them, and
+/// draws from the ranges.
 public record Matrix(Map<String, Axis> axes, Optional<SearchRules> search) {
     /// Holds a line `NAME=VALUE,VALUE` for each list, with `%`, comma and line feed escaped, and
     /// `NAME log=LOW,HIGH` or `NAME range=LOW,HIGH` for each range.
@@ -35,14 +35,15 @@ public record Matrix(Map<String, Axis> axes, Optional<SearchRules> search) {
     /// @throws IllegalArgumentException that names the field
     public Matrix {
         axes = Collections.unmodifiableMap(new LinkedHashMap<>(axes));
-        search = search.filter(rules -> rules.trials() > 0);
+        search = search.filter(SearchRules::shuffles);
+int trials = search.map(SearchRules::trials).orElse(0);
         if (axes.isEmpty() || axes.size() > MAX_NAMES) {
             throw wrong(
                     "1 to %d names, such as {LR: [0.1, 0.01]}".formatted(MAX_NAMES), axes.size());
         }
         long combinations = 1;
         for (Map.Entry<String, Axis> axis : axes.entrySet()) {
-            require(axis.getKey(), axis.getValue(), search.isPresent());
+            require(axis.getKey(), axis.getValue(), trials > 0);
             combinations *= size(axis.getValue());
             if (combinations > ArrayRules.MAX_TASKS) {
                 throw wrong(
@@ -55,7 +56,6 @@ public record Matrix(Map<String, Axis> axes, Optional<SearchRules> search) {
                     "at most %d characters in all".formatted(MAX_CHARS),
                     text(axes).length() + "; put long values into files, and list their names");
         }
-        int trials = search.map(SearchRules::trials).orElse(0);
         if (trials > combinations && axes.values().stream().noneMatch(Axis::isRange)) {
             throw wrong(
                     "a combination for each of the %d search.trials".formatted(trials),
@@ -146,7 +146,7 @@ public record Matrix(Map<String, Axis> axes, Optional<SearchRules> search) {
     }
 
     public int taskCount() {
-        return search.map(SearchRules::trials).orElseGet(this::combinations);
+        return search.map(SearchRules::trials).filter(trials -> trials > 0).orElseGet(this::combinations);
     }
 
     /// {@return the values of the task with this index, in the order of the names} They do not

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// @param metric by which trials are compared; empty where the search only draws them
 /// @param maximizes whether higher values are better
 /// @param stops whether weak trials are stopped
-/// @param trials how many are drawn from `matrix`; 0 for all combinations in their order
+/// @param trials how many are drawn from `matrix`; 0 for all combinations
 public record SearchRules(String metric, boolean maximizes, boolean stops, int trials, long seed) {
     /// The state keeps a few values of each.
     public static final int MAX_TRIALS = 10_000;
@@ -37,7 +37,10 @@ public record SearchRules(String metric, boolean maximizes, boolean stops, int t
         return search.isPresent() && search.get().compares();
     }
 
-    /// {@return a number that is lower for a better value} NaN and both infinities are the worst.
+    /// {@return whether the combinations come in a random order} A grid often improves along its lists, and no trial stops while each beats the earlier ones.
+public boolean shuffles() { return stops || trials > 0 || seed != 0; }
+
+/// {@return a number that is lower for a better value} NaN and both infinities are the worst.
     public double score(double value) {
         return !Double.isFinite(value) ? Double.POSITIVE_INFINITY : maximizes ? -value : value;
     }

@@ -127,9 +127,7 @@ final class JobKeys {
                     .put("goal", search.maximizes() ? "max" : "min")
                     .put("stop", search.stops() ? "halving" : "none");
         }
-        return search.trials() == 0
-                ? keys
-                : keys.put("trials", search.trials()).put("seed", search.seed());
+        return keys.positive("trials", search.trials()).positive("seed", search.seed());
     }
 
     private static Map<String, Object> role(JobSpec job, int index) {

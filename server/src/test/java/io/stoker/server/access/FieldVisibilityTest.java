@@ -1,11 +1,15 @@
 package io.stoker.server.access;
 
-import io.stoker.model.Role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.Role;
 import io.stoker.model.Workload;
+import io.stoker.model.array.ArrayImage;
+import io.stoker.model.array.Places;
+import io.stoker.model.capacity.GpuTime;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.event.Event;
@@ -13,6 +17,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.schedule.CronRule;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.search.SearchProgress;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
@@ -29,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +57,22 @@ class FieldVisibilityTest {
 
     /// Valid values for the public fields of records that check theirs.
     private static final List<Record> VALID =
-            List.of( JOB.withRoles(List.of(new Role("all", 1, JOB.worker()))), CheckpointReport.saved(1, "", 1, 1),
+            List.of(
+                    JOB.withRoles(List.of(new Role("all", 1, JOB.worker()))),
+                    CheckpointReport.saved(1, "", 1, 1),
                     ServiceSpec.of(JOB),
                     ServiceSpec.of(JOB).template(),
                     ServiceStatus.NEW,
+                    new ArrayImage(
+                            Places.NONE,
+                            Places.NONE,
+                            Places.NONE,
+                            Collections.nCopies(JobState.values().length, 0),
+                            0,
+                            0,
+                            0,
+                            GpuTime.ZERO,
+                            SearchProgress.NONE),
                     new ScheduleSpec(
                             "one", CronRule.utc("@daily"), ScheduleSpec.Overlap.QUEUE, false, JOB));
 

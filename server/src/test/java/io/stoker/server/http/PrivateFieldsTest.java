@@ -1,5 +1,7 @@
 package io.stoker.server.http;
 
+import io.stoker.model.search.TrialReport;
+import io.stoker.model.command.ReportTrial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
@@ -92,7 +94,7 @@ class PrivateFieldsTest {
         submit(LIST + "kind: Service, name: one, replicas: 1");
         fail(4, Cause.USER_ERROR);
         awaitRunning(5);
-        submit(LIST + "array: 0-1%1");
+        submit(LIST + "array: 0-1%1, matrix: {X: [m4rker-a, m4rker-b]}, search: {metric: m4rker_loss}");
         submit(LIST + "name: one, schedule: '@yearly'");
         cluster.logs.put("1/0", "m4rker-log\n");
         plantWhatJobsWrite();
@@ -113,6 +115,20 @@ class PrivateFieldsTest {
     }
 
     @Test
+void othersSeeWhichTaskIsTheBestButNotItsValue() {
+ String viewer = door.let("ben", AccessRole.VIEWER);
+ long epoch = awaitRunning(7);
+ cluster.ask(at -> new ReportTrial(at, 7, epoch, TrialReport.ofLast(0.8642)));
+ cluster.ask(at -> new Command.ReportWorkerExited(at, 7, epoch, 0, WorkerExit.SUCCESS));
+
+ assertThat(door.get(viewer, "/api/v1/jobs/6").json().at("/status/tasks/best/id").asLong()).isEqualTo(7);
+ for (String path : List.of("/api/v1/jobs/6", "/api/v1/jobs/6/tasks")) {
+  assertThat(door.get(owner, path).body()).contains("0.8642", MARKER);
+  assertThat(door.get(viewer, path).body()).doesNotContain("0.8642", MARKER);
+ }
+}
+
+@Test
     void othersReadAFailureFromItsCauseAndCode() {
         String viewer = door.let("ben", AccessRole.VIEWER);
         assertThat(message(viewer, 1)).isEqualTo("rank 1: exit code 127");

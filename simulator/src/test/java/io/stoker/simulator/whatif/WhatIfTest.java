@@ -11,6 +11,7 @@ import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ArrayRules;
+import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Role;
 import io.stoker.model.RoleProgramBuilder;
@@ -31,6 +32,7 @@ import io.stoker.model.plan.GangPlacement;
 import io.stoker.model.plan.Plan;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.search.SearchRules;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -359,5 +361,26 @@ class WhatIfTest {
             Double done = new WhatIf(outset, List.of()).asItIs().measures().get(Measure.WORK_DONE);
             assertThat(done).as("the budget stops the job").isNotEqualTo(3 * 3_600.0);
         }
+    }
+
+    @Test
+    void aSearchStopsTrialsAndTheJobBehindItsBestStarts() {
+        JobSpec spec =
+                JobSpec.builder("tune")
+                        .time(new TimeRules(0, 0, 0, 900_000))
+                        .array(Optional.of(ArrayRules.parse("0-26")))
+                        .search(Optional.of(new SearchRules("loss", false, true, 0, 0)))
+                        .build();
+        long sweep = apply(new Command.SubmitJob(now, spec, Optional.empty())).subject();
+        LongStream.rangeClosed(1, 27).forEach(task -> runMillis.put(sweep + task, 900_000L));
+        long next = submit("next", 60);
+        var best = new DependencyRules.Condition(DependencyRules.Kind.BEST, sweep, 0);
+        apply(
+                new Command.SetDependencies(
+                        now, next, new DependencyRules(false, List.of(best)), "test"));
+
+        Outlook outlook = new WhatIf(outset(Load.NONE), List.of(next)).asItIs();
+
+        assertThat(outlook.startSeconds().get(next)).isBetween(27 * 90.0, 27 * 900 * 0.6);
     }
 }

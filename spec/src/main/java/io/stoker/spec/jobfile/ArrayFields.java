@@ -24,7 +24,7 @@ final class ArrayFields {
         Optional<String> array = fields.text("array");
         Optional<Map<String, Axis>> axes =
                 fields.map("matrix").map(map -> axes(fields, map, plain));
-        Optional<SearchRules> search = fields.map("search").flatMap(map -> search(map, axes));
+        Optional<SearchRules> search = fields.map("search").flatMap(map -> search(map, axes.isPresent()));
         JobSpec job = search.isEmpty() ? plain : plain.toBuilder().search(search).build();
         JobSpec read;
         if (axes.isPresent() && (search.isPresent() || !fields.has("search"))) {
@@ -100,7 +100,7 @@ final class ArrayFields {
                 kind.key(), any, () -> new Axis(kind, keys.texts(kind.key()).orElse(List.of())));
     }
 
-    private static Optional<SearchRules> search(Fields keys, Optional<Map<String, Axis>> axes) {
+    private static Optional<SearchRules> search(Fields keys, boolean hasMatrix) {
         String metric = keys.text("metric").orElse("");
         Optional<Boolean> maximizes =
                 keys.choice("goal", new TreeMap<>(Map.of("min", false, "max", true)));
@@ -111,7 +111,7 @@ final class ArrayFields {
         int trials =
                 (int)
                         keys.whole("trials", 1, SearchRules.MAX_TRIALS)
-                                .orElse(draws ? wholeGrid(axes) : 0);
+                                .orElse(0);
         keys.finish();
         if (metric.isEmpty() && (!draws || maximizes.isPresent() || stops.orElse(false))) {
             keys.missing(
@@ -121,7 +121,7 @@ final class ArrayFields {
                 && !metric.toLowerCase(Locale.ROOT).contains("loss")) {
             keys.missing("goal", "expected min or max; only a loss needs none");
         }
-        if (draws && axes.isEmpty()) {
+        if (draws && !hasMatrix) {
             keys.wrong(
                     keys.has("trials") ? "trials" : "seed",
                     "needs matrix to draw from, found none");
@@ -137,15 +137,6 @@ final class ArrayFields {
                                         stops.orElse(!metric.isEmpty()),
                                         trials,
                                         seed)));
-    }
-
-    /// {@return the trials of a search that has a seed and names no number; 0 with a range}
-    private static long wholeGrid(Optional<Map<String, Axis>> axes) {
-        double count = 1;
-        for (Axis axis : axes.orElse(Map.of()).values()) {
-            count *= axis.isRange() ? 0 : axis.texts().size();
-        }
-        return count > SearchRules.MAX_TRIALS ? 0 : (long) count;
     }
 
     private static JobSpec with(JobSpec job, Matrix matrix, String array) {

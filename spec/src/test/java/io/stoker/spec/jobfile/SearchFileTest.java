@@ -54,9 +54,9 @@ class SearchFileTest {
                             .formatted(IntStream.range(0, size).boxed().toList());
 
             assertThat(tasks(grid + ", seed: 7}"))
-                    .containsExactlyInAnyOrderElementsOf(tasks(grid + "}"));
+                    .containsExactlyInAnyOrderElementsOf(tasks(grid + ", stop: none}"));
         }
-        assertThat(tasks("matrix: {A: [1, 2, 3, 4, 5, 6]}; search: {seed: 7}"))
+        assertThat(tasks("matrix: {A: [1, 2, 3, 4, 5, 6]}; search: {metric: loss}"))
                 .isNotEqualTo(tasks("matrix: {A: [1, 2, 3, 4, 5, 6]}"));
     }
 

@@ -63,6 +63,9 @@ public final class TasksVerb extends NamedVerb {
         List<Listing.Column<TaskSummary>> columns = new ArrayList<>();
         columns.add(right("ID", TaskSummary::name));
         columns.add(left("STATE", TaskSummary::state).painted(session.ink()::state));
+        if (tasks.values().stream().anyMatch(TaskSummary::best)) {
+            columns.add(left("BEST", task -> task.best() ? "best" : null));
+        }
         columns.add(right("EXIT", TaskSummary::exitCode));
         tasks.values().stream()
                 .flatMap(task -> task.values().keySet().stream())
@@ -86,10 +89,6 @@ public final class TasksVerb extends NamedVerb {
                                 right(
                                         title("metric:", name, columns),
                                         task -> metric(task, name))));
-        if (tasks.values().stream().anyMatch(TaskSummary::best)) {
-            columns.add(
-                    left(title("search:", "BEST", columns), task -> task.best() ? "best" : null));
-        }
         new Listing<>("job", TaskSummary::name, columns)
                 .print(session, Listing.format(arguments), tasks);
         if (metrics.size() > MAX_METRICS) {

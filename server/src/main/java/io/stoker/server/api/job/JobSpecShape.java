@@ -120,13 +120,12 @@ public final class JobSpecShape {
     }
 
     private static Search search(SearchRules search) {
-        boolean draws = search.trials() > 0;
+        
         return new Search(
                 Json.orNull(search.metric()),
                 !search.compares() ? null : search.maximizes() ? "max" : "min",
                 search.stops() ? "halving" : "none",
-                draws ? search.trials() : null,
-                draws ? search.seed() : null);
+                search.trials() > 0 ? search.trials() : null, search.seed() != 0 || search.trials() > 0 ? search.seed() : null);
     }
 
     private static JobSpecification.Preemption preemption(JobSpec spec) {
