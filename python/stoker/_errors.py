@@ -14,7 +14,11 @@ class Unavailable(StokerError):
 
 
 class JobFailed(StokerError):
-    """A job ended in a state other than COMPLETED."""
+    """A job, or a workflow's run, ended in a state other than COMPLETED."""
+
+
+class RolloutFailed(StokerError):
+    """The new revision of a service did not become ready."""
 
 
 class ApiError(StokerError):

@@ -11,12 +11,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from . import _submission
 from ._archive import Receiver
+from ._curve import Curve, curve_of
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
 from ._log_groups import RankGroup
 from ._platform import local_name
 from ._result import Result, save
-from ._transport import Transport, with_query
+from ._transport import Transport, pages, with_query
 
 _ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")
 _POLL_SECONDS = 0.5
@@ -28,6 +30,14 @@ _FAILURE_LINES = 10
 def _pause(asked_at: float, max_seconds: float = math.inf) -> None:
     """Spaces the requests to a controller that answers at once, because too many requests wait."""
     time.sleep(max(0, min(max_seconds, asked_at + _POLL_SECONDS - time.monotonic())))
+
+
+def cancellation(reason: str | None, force: bool) -> dict[str, object]:
+    return {key: value for key, value in (("reason", reason), ("force", force)) if value}
+
+
+def requeueing(resume: bool, restart: bool) -> dict[str, object]:
+    return {key: value for key, value in (("resume", resume), ("restart", restart)) if value}
 
 
 class Job:
@@ -58,14 +68,31 @@ class Job:
 
     def tasks(self) -> list[dict[str, Any]]:
         """Returns a row for each task of an array, with `name`, `index`, `state`, `values`, `step` and `metrics`."""
-        rows: list[dict[str, Any]] = []
-        query: dict[str, object] = {"limit": 1000}
-        while True:
-            page = self._transport.request("GET", with_query(self._path + "/tasks", query))
-            rows += page["items"]
-            query["continue"] = page["metadata"]["continue"]
-            if not query["continue"]:
-                return rows
+        return [row for page in pages(self._transport, self._path + "/tasks", {}) for row in page]
+
+    def task(self, index: int) -> Job:
+        """Returns one task of an array."""
+        return Job(self._transport, self._transport.request("GET", f"{self._path}_{index:d}")["metadata"])
+
+    def best(self) -> BestTask:
+        """Returns the completed task of a sweep with the best value of `search.metric`, so far."""
+        status = self.status()
+        if not (best := (status["tasks"] or {}).get("best")):
+            why = "it needs `search.metric`, and a completed task that has reported that"
+            raise StokerError(f"job {self.id} is {status['state']}, and has no best task: {why}")
+        return BestTask(self._transport, self.name, best)
+
+    def curves(self) -> dict[str, Curve]:
+        """Returns the metrics that the job has reported, by name. Those of an array are with its tasks."""
+        return {one["name"]: curve_of(one) for one in self._transport.request("GET", self._path + "/series")["items"]}
+
+    def repeat(self, *, idempotency_key: str = "", **changes: Any) -> Job:
+        """Submits a new job with this one's code, settings and inputs, changed by these keys of a job file.
+
+        Maps such as `env` are merged, and None removes a key.
+        """
+        reply = _submission.submit(self._transport, {**changes, "from": self.id}, idempotency_key)
+        return Job(self._transport, reply["metadata"])
 
     def _task(self, row: dict[str, Any]) -> Job:
         return Job(self._transport, {"id": row["id"], "name": self.name})
@@ -76,8 +103,13 @@ class Job:
 
     def cancel(self, reason: str | None = None, *, force: bool = False) -> None:
         """With `force`, workers get no grace period, also those of a job that has ended."""
-        body = {key: value for key, value in (("reason", reason), ("force", force)) if value}
-        self._transport.request("POST", self._path + "/cancel", body)
+        self._transport.request("POST", self._path + "/cancel", cancellation(reason, force))
+
+    def requeue(self, *, resume: bool = False, restart: bool = False) -> None:
+        """Runs the job again under its id. Of an array, the tasks that run or did not complete."""
+        reply = self._transport.request("POST", self._path + "/requeue", requeueing(resume, restart))
+        for warning in reply.get("warnings") or []:
+            warnings.warn(warning, stacklevel=2)
 
     def wait(self, timeout: float | None = None, *, check: bool = False) -> str:
         """Returns the final state. With `check`, any but COMPLETED raises `JobFailed`.
@@ -115,12 +147,22 @@ class Job:
             return []
         return [f"  [{line['rank']}] {line['text'][:500]}" for line in items[-_FAILURE_LINES:]]
 
-    def logs(self, follow: bool = False, *, rank: int | str | None = None, attempt: int | None = None) -> Iterator[str]:
+    def logs(
+        self,
+        follow: bool = False,
+        *,
+        rank: int | str | None = None,
+        attempt: int | None = None,
+        role: str | None = None,
+    ) -> Iterator[str]:
         """Yields the lines of the newest attempt, without line ends. `rank` is a number, or a list such as "0-7,12".
 
         `follow` waits for more until the job ends, through later attempts unless `attempt` names one.
         An array yields task after task, each line behind the task's name: "[12_7] ...".
+        With `role`, it yields the lines of that role's workers, and `rank` is a number within the role.
         """
+        if role is not None:
+            rank = role if rank is None else f"{role}.{rank}"
         status = self.status()
         if status["tasks"]:
             for row in self.tasks():
@@ -184,6 +226,19 @@ class Job:
         """Makes its result, or its newest checkpoint, the next version of `name`. Returns when a copy exists."""
         return save(self._transport, self.id, name, checkpoint)
 
+    def result(self) -> Result:
+        """Returns the newest version that the job's key `result` has made of its files."""
+        job = self._transport.request("GET", self._path)
+        if not (name := job["spec"].get("result")):
+            raise StokerError(f"job {self.id} has no key `result`; save(NAME) names its result, and download() gets it")
+        if job["status"]["state"] != "COMPLETED":
+            raise StokerError(f"job {self.id} is {job['status']['state']}, and only a completed job saves {name}")
+        named = f"{job['spec']['user']}/{name}"
+        for version in Result(self._transport, named).get()["versions"]:
+            if version["job"] == self.id and not version["checkpoint"]:
+                return Result(self._transport, f"{named}:{version['version']}")
+        raise StokerError(f"{name} has no version of job {self.id}; it was deleted, or the job has written no file")
+
     def download(
         self,
         path: str = "",
@@ -223,3 +278,12 @@ class Job:
         source = with_query(self._path + "/files", query)
         self._transport.tunnel(source, lambda tunnel: Receiver(tunnel).unpack(target))
         return target
+
+
+class BestTask(Job):
+    """The best task of a sweep, with its `value` of the metric and its `values` of the matrix."""
+
+    def __init__(self, transport: Transport, name: str, best: dict[str, Any]) -> None:
+        super().__init__(transport, {"id": best["id"], "name": name})
+        self.value: float | None = best["value"]
+        self.values: dict[str, str] = best["values"]

@@ -17,7 +17,7 @@ _POLL_SECONDS = 0.2
 
 
 class Result:
-    """A named result, or one version of it. `str(result)` is what the job key `inputs` takes."""
+    """A named result, or one version of it. The job key `inputs` takes it, or its text."""
 
     def __init__(self, transport: Transport, name: str, user: str | None = None) -> None:
         found = _NAME.fullmatch(name)
@@ -41,6 +41,16 @@ class Result:
         """Returns its owner, whom it is shared with, and its `versions`, the newest first."""
         return self._transport.request("GET", self._address())
 
+    def versions(self) -> list[Result]:
+        """Returns each version that it names, the newest first."""
+        found = self.get()
+        named = f"{found['owner']}/{found['name']}"
+        return [Result(self._transport, f"{named}:{one['version']}") for one in found["versions"]]
+
+    def status(self) -> dict[str, Any]:
+        """Returns this version, or the newest, with its `version`, `state`, `bytes`, `job` and `commit`."""
+        return dict(self.get()["versions"][0])
+
     def share(self, *readers: str) -> None:
         """Lets users, and queues as "queue:NAME", read all its versions."""
         self._transport.request("POST", self._address("/share"), {"with": list(readers)})
@@ -62,7 +72,7 @@ class Result:
         return target
 
     def _await_saved(self) -> Any:
-        while (newest := self.get()["versions"][0])["state"] == "saving" and not newest["problem"]:
+        while (newest := self.status())["state"] == "saving" and not newest["problem"]:
             time.sleep(_POLL_SECONDS)
         return newest
 

@@ -11,7 +11,7 @@ import socket
 import ssl
 import struct
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -236,6 +236,17 @@ def _as_json(value: object) -> object:
 def with_query(path: str, query: Mapping[str, object]) -> str:
     given = {name: str(one).lower() if isinstance(one, bool) else one for name, one in query.items() if one is not None}
     return path + ("&" if "?" in path else "?") + urlencode(given) if given else path
+
+
+def pages(transport: Transport, path: str, query: Mapping[str, object]) -> Iterator[list[Any]]:
+    """Yields the items of a list, a page at a time."""
+    query = {"limit": 1000, **query}
+    while True:
+        page = transport.request("GET", with_query(path, query))
+        yield page["items"]
+        if not page["metadata"]["continue"]:
+            return
+        query = {**query, "continue": page["metadata"]["continue"]}
 
 
 def _timeout(deadline: float) -> float:

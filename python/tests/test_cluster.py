@@ -1,5 +1,6 @@
 """The package against a real controller and agent under TLS. STOKER names the launcher."""
 
+import json
 import os
 import random
 import re
@@ -10,9 +11,10 @@ import sys
 import tempfile
 import time
 import unittest
+import urllib.request
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from datetime import datetime, timedelta
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
@@ -24,7 +26,16 @@ import stoker
 from stoker import _archive, _transport, _upload
 
 LAUNCHER = os.environ["STOKER"]
-PAGE = (Path(__file__).resolve().parents[2] / "docs/jobs/python.md").read_text()
+REPOSITORY = Path(__file__).resolve().parents[2]
+PAGE = (REPOSITORY / "docs/jobs/python.md").read_text()
+SERVER = (REPOSITORY / "examples/service/server.py").read_text()
+FIT = """
+import os
+rate, steps = float(os.environ["LR"]), int(os.environ.get("STEPS", 5))
+for step in range(1, steps + 1):
+    print(f"step {step}/{steps} loss={abs(rate - 0.3) + 1 / step}")
+print(rate, steps, file=open(os.environ["STOKER_OUTPUT_DIR"] + "/weights", "w"))
+"""
 PYTHON = os.path.realpath(sys.executable)
 daemons: dict[str, "subprocess.Popen[bytes]"] = {}
 
@@ -63,10 +74,10 @@ def setUpModule() -> None:
     stack.callback(os.chdir, os.getcwd())
     stack.callback(stop)
     # Below the ports of outgoing connections, one of which could take a port during the restart.
-    http, raft, agents = [f"127.0.0.1:{port}" for port in range(5900, 6000) if is_free(port)][:3]
+    http, raft, agents, gateway = [f"127.0.0.1:{port}" for port in range(5900, 6000) if is_free(port)][:4]
     config = Path(home, ".config/stoker/config.yaml")
     config.parent.mkdir(parents=True)
-    config.write_text(f'http: {http}\nraft: {raft}\nagents: {agents}\ntls: "on"\n')
+    config.write_text(f'http: {http}\nraft: {raft}\nagents: {agents}\ngateway: {gateway}\ntls: "on"\n')
     start("Stoker is up", "controller")
     join = cli("certs", "join", "--name", "n1", "--address", agents).split()[1:]
     start("node n1", *join, "--gpus", "4", "--data-dir", f"{home}/n1")
@@ -74,7 +85,11 @@ def setUpModule() -> None:
 
 def is_free(port: int) -> bool:
     with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) != 0
+        try:
+            probe.bind(("127.0.0.1", port))
+        except OSError:
+            return False
+        return True
 
 
 def block(containing: str) -> str:
@@ -87,9 +102,14 @@ class ClusterTest(unittest.TestCase):
         self.client = stoker.Client()
 
     def tearDown(self) -> None:
+        for service in self.client.services():
+            service.delete()
+        for result in self.client.results():
+            result.delete()
         for job in self.client.jobs(state="active"):
-            job.cancel()
-            job.wait(60)
+            with suppress(stoker.ApiError):  # It may have ended, and wait for its workers.
+                job.cancel()
+        until(lambda: not list(self.client.jobs(state="active")))
 
     def output(self, **keys: Any) -> list[str]:
         job = self.client.submit(retries=0, **keys)
@@ -241,6 +261,112 @@ class ClusterTest(unittest.TestCase):
         array = self.client.submit(run="echo $STOKER_ARRAY_TASK_ID", array="0-1", begin="1s")
         self.assertEqual(list(self.client.job(f"{array.id}_1").logs(follow=True)), ["1"])
         self.assertEqual(array.wait(60), "COMPLETED")
+
+    def test_the_manuals_project_from_a_sweep_to_an_answer(self) -> None:
+        Path("fit.py").write_text(FIT)
+        greeting = "import os\nos.environ['GREETING'] = open(os.environ['STOKER_INPUT_MODEL'] + '/weights').read()\n"
+        Path("server.py").write_text(greeting + SERVER)
+        names: dict[str, Any] = {"client": self.client, "print": lambda *_: None}
+        for part in ("submit_workflow", "best.repeat", "submit_service"):
+            exec(block(part), names)
+
+        run, best, longer, loss = (names[one] for one in ("run", "best", "longer", "loss"))
+        self.assertEqual((best.values, best.value, best), ({"LR": "0.3"}, 0.2, run.job("sweep").task(1)))
+        self.assertEqual((loss.steps[-1], loss.values[-1], len(loss.times)), (5, 0.2, len(loss.values)))
+        self.assertLess(abs(loss.times[-1].timestamp() - time.time()), 600)
+        self.assertEqual((self.client.workflow("tune"), next(self.client.workflows())), (run, run))
+        self.assertEqual(self.client.result("tuned").versions()[0].status()["job"], run.job("keep").id)
+        self.assertEqual(longer.wait(60), "COMPLETED")
+        self.assertEqual(longer.download("weights").read_text(), "0.3 20\n")
+        question = json.dumps({"model": "chat", "messages": [{"role": "user", "content": "hi"}]}).encode()
+        headers = {"Authorization": f"Bearer {names['api_key']}"}
+        request = urllib.request.Request(names["base_url"] + "/chat/completions", question, headers)
+        trust = ssl.create_default_context(cafile=self.client._transport._servers[0].ca)
+        with urllib.request.urlopen(request, context=trust, timeout=60) as answer:
+            self.assertEqual(json.load(answer)["choices"][0]["message"]["content"], "0.3 5\n hi")
+
+    def test_a_failed_run_says_why_and_continues(self) -> None:
+        steps = {
+            "first": {"run": "echo $WORD; cat word"},
+            "second": {"needs": ["first"], "run": f"echo looking; test -e {Path.cwd()}/go", "env": {"OWN": "1"}},
+            "third": {"needs": ["second"], "run": "echo end"},
+        }
+        Path("word").write_text("sent\n")
+        run = self.client.submit_workflow(name="a run", upload=".", env={"WORD": "all"}, retries=0, jobs=steps)
+        with self.assertRaisesRegex(stoker.JobFailed, "(?s)step second is FAILED.*looking"):
+            run.wait(60, check=True)
+        self.assertEqual([step["state"] for step in run.steps().values()], ["COMPLETED", "FAILED", "SKIPPED"])
+
+        Path("go").touch()
+        self.client.workflow("a run").requeue()
+        expected = ["[first] all", "[first] sent", "[second] looking", "[third] end"]
+        self.assertEqual(list(run.logs(follow=True))[-1], expected[-1])
+        self.assertEqual((run.wait(60), list(run.logs())), ("COMPLETED", expected))
+        self.assertRaisesRegex(ValueError, "first, second, third", run.job, "fourth")
+        self.assertRaisesRegex(stoker.StokerError, "no best task", run.job("first").best)
+        self.assertRaisesRegex(stoker.StokerError, "no key `result`", run.job("first").result)
+
+    def test_a_run_is_cancelled_after_a_timeout(self) -> None:
+        reply = self.client.apply(name="slow", jobs={"nap": {"run": "sleep 600"}})
+        run = self.client.workflow(reply["metadata"]["id"])
+        self.assertRaisesRegex(TimeoutError, "is still .*step nap", run.wait, 0)
+        run.cancel("enough", force=True)
+        self.assertEqual((run.wait(60), run.state), ("CANCELLED", "CANCELLED"))
+        self.assertRaises(stoker.ApiError, self.client.workflow, "w99999")
+        self.assertRaisesRegex(ValueError, "Client.submit$", self.client.submit_workflow, run="true")
+
+    def test_a_service_is_rolled_out_and_back(self) -> None:
+        Path("server.py").write_text(SERVER)
+        keys = {"name": "echo", "upload": ".", "run": "python3 server.py", "gpus": 0, "cpus": 0.1}
+        service = self.client.submit_service(keys)
+        self.assertEqual((service.wait(60), self.client.service("echo")), ("READY", service))
+        self.client.submit_service(keys, env={"GREETING": "new"}, rollout={"canary": 10})
+        self.assertEqual(service.wait(60), "CANARY")
+        service.canary(50)
+        self.assertEqual(service.status()["canary"]["percent"], 50)
+        service.promote()
+        self.assertEqual((service.wait(60), service.status()["revision"]), ("READY", 2))
+        service.scale(2)
+        self.assertEqual((service.wait(60), len(service.endpoints())), ("READY", 2))
+
+        self.client.submit_service(keys, run="exit 1", rollout={"timeout": "5s"})
+        self.assertRaisesRegex(stoker.RolloutFailed, "service echo: ", service.wait, 120)
+        self.assertTrue(service.endpoints())
+        service.rollback(1)
+        self.assertEqual(service.wait(60), "READY")
+        service.restart()
+        self.assertEqual(service.wait(60), "READY")
+        self.client.submit_service(keys, env={"GREETING": "third"}, rollout={"canary": 10})
+        service.abort()
+        until(lambda: service.state == "READY")
+        self.assertEqual(service.replicas()[0], self.client.job(service.replicas()[0].id))
+        self.assertRaises(stoker.ApiError, self.client.service, "absent")
+
+    def test_logs_of_a_role(self) -> None:
+        names: dict[str, Any] = {"client": self.client}
+        exec(block("roles=["), names)
+        self.assertRegex(names["lines"][0], r"^training with \S+:\d+,\S+:\d+$")
+        self.assertEqual(names["job"].wait(60), "COMPLETED")
+        role = {"cpus": 0.1, "run": "echo $STOKER_ROLE$STOKER_ROLE_RANK"}
+        roles = [{**role, "name": "a"}, {**role, "name": "b", "workers": 2}]
+        job = self.client.submit(roles=roles)
+        self.assertEqual(sorted(job.logs(follow=True, role="b")), ["b0", "b1"])
+        self.assertEqual(list(job.logs(role="b", rank=1)), ["b1"])
+        self.assertRaisesRegex(stoker.ApiError, "found c", list, job.logs(role="c"))
+
+    def test_only_its_user_repeats_a_job(self) -> None:
+        Path("code").write_text("echo old $A $B $HF_TOKEN")
+        job = self.client.submit(run="sh code", upload=".", env={"A": "1", "B": "2", "HF_TOKEN": "hidden"})
+        Path("code").write_text("echo new")
+        again = job.repeat(env={"A": 3, "B": None}, idempotency_key="again")
+        self.assertEqual(list(again.logs(follow=True)), ["old 3 hidden"])
+        self.assertEqual(job.repeat(env={"A": 3, "B": None}, idempotency_key="again"), again)
+        self.assertEqual(list(job.repeat(upload=".").logs(follow=True)), ["new"])
+        again.requeue()
+        self.assertEqual((again.wait(60), again.status()["attempt"]), ("COMPLETED", 2))
+        for role in ("submitter", "operator"):
+            token = self.client.request("POST", "/api/v1/tokens", {"user": "bob", "role": role})["secret"]
+            self.assertRaisesRegex(stoker.ApiError, "only its own user", stoker.Client(token=token).job(job.id).repeat)
 
     def test_named_results(self) -> None:
         job = self.client.submit(run="echo first > $STOKER_OUTPUT_DIR/weights")

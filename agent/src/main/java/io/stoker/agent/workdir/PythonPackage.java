@@ -25,6 +25,7 @@ public final class PythonPackage {
                     _credentials _discovery _errors _exchange _git _gradients _hang _job _log_groups _login _membership _platform
                     _objects _paths _process _ranks _regrouping _rendezvous _replicas _result _rotation _rpc _shards _state
                     _inference _inference_calls _inference_files _map _structure _transport _upload torch worker
+                    _curve _service _submission _waiting _workflow
                     _imports _listener _proxy _random_states resume/__init__ resume/_carried resume/_lightning resume/_lightning_run
                     resume/_trackers resume/_caller resume/_fingerprints resume/_identity resume/_selection
                     resume/_loaders resume/_metrics resume/_protection resume/_states resume/_training resume/_transformers
