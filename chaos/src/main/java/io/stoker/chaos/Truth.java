@@ -4,6 +4,7 @@ import static io.stoker.chaos.Violation.require;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.history.Watched;
+import io.stoker.chaos.oracle.RoleRules;
 import io.stoker.chaos.world.Diary;
 import io.stoker.chaos.world.Timeline;
 import io.stoker.control.Effect;
@@ -120,7 +121,10 @@ final class Truth implements Machine.Watcher {
             follow(published.at(), event);
             placements.follow(event);
             replacements.follow(event);
-            RoleTruth.follow(event, state);
+            RoleRules.brokenBy(event, state)
+                    .ifPresent(rule -> {
+                        throw new Violation(rule);
+                    });
         }
         // What is over does not change: all of it is looked at now and then.
         List<String> broken =

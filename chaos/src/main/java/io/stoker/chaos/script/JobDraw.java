@@ -92,15 +92,7 @@ final class JobDraw {
         boolean programs = roles && seconds >= 240;
         boolean elastic = !roles && draw.uses(Feature.ELASTIC, 0.3);
         if (roles) {
-            keys.add(
-                    "roles: [{name: server, cpus: 4%s}, {name: trainer, workers: %s, gpus: 2%s}]"
-                            .formatted(
-                                    roleSelector()
-                                            + (programs
-                                                    ? ", ports: [http], retries: {scope: worker}"
-                                                    : ""),
-                                    workers,
-                                    roleSelector() + (programs ? ", primary: true" : "")));
+            keys.add(roles(workers, programs));
         } else {
             keys.add("workers: " + workers);
             keys.add("gpus: " + gpus());
@@ -146,6 +138,15 @@ final class JobDraw {
                     "wholeNodes: true");
         }
         time(elastic ? seconds * workers : seconds);
+    }
+
+    private String roles(int trainers, boolean programs) {
+        return "roles: [{name: server, cpus: 4%s}, {name: trainer, workers: %s, gpus: 2%s}]"
+                .formatted(
+                        roleSelector()
+                                + (programs ? ", ports: [http], retries: {scope: worker}" : ""),
+                        trainers,
+                        roleSelector() + (programs ? ", primary: true" : ""));
     }
 
     private String roleSelector() {

@@ -19,6 +19,7 @@ import io.stoker.model.worker.Membership;
 import io.stoker.model.worker.Order;
 import io.stoker.model.worker.ResultStart;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,7 +43,8 @@ record Muster(
 
     private static final Order.Gang NOBODY = new Order.Gang(List.of(), "", 0);
 
-    static final Muster NONE = new Muster(NOBODY, NOBODY, Map.of(), Order.Recovery.NONE, 0);
+    static final Muster NONE =
+            new Muster(NOBODY, NOBODY, Collections.emptySortedMap(), Order.Recovery.NONE, 0);
 
     /// Ports for rank 0 to listen on: below the kernel's ephemeral range (32768), above the
     /// registered ones in common use. Two gangs on one node get the same port only 12,000 epochs
@@ -78,7 +80,7 @@ record Muster(
         return new Muster(
                 gang,
                 afterMoves,
-                Map.of(),
+                Collections.emptySortedMap(),
                 recovery(state, attempt.job(), attempt),
                 refusedStarts(attempt));
     }

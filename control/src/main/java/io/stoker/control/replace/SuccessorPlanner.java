@@ -153,17 +153,9 @@ final class SuccessorPlanner {
             take(attempt, released, places);
             RunningGang gang = state.scheduling().running().find(attempt.epoch()).orElseThrow();
             Target target = free.target(spec.realm(), spec.worker().gpus());
+            Run rest = growth(attempt, members, missing);
             // A new place must not look like a held one.
-            view.search(
-                            excluded,
-                            () ->
-                                    ElasticGrowth.place(
-                                            placer,
-                                            gang,
-                                            growth(attempt, members, missing).spec(),
-                                            missing,
-                                            avoided,
-                                            target))
+            view.search(excluded, () -> ElasticGrowth.place(placer, gang, rest, avoided, target))
                     .forEach(one -> places.add(one.withRank(attempt.nextRank())));
             free.rollback(before);
         }

@@ -111,13 +111,7 @@ public final class GangWatch implements Loop {
         }
         List<Replacement> closed = attempt.roster().closed();
         long changedAt = closed.isEmpty() ? attempt.startedAt() : closed.getLast().closedAt();
-        List<Worker> workers =
-                attempt.workers().stream()
-                        .filter(worker ->
-                                worker.state() == WorkerState.RUNNING
-                                        && !worker.left()
-                                        && worker.awaited())
-                        .toList();
+        List<Worker> workers = watched(attempt);
         int running = workers.size();
         // The survivors of a hang get the whole timeout again, also where they go on without a
         // replacement.
@@ -238,5 +232,12 @@ public final class GangWatch implements Loop {
         JobSpec job = worker.job().spec();
         return RolePrograms.spanOf(job, worker.gangRank())
                 == RolePrograms.spanOf(job, RolePrograms.leadRank(job));
+    }
+
+    /// A server that goes on printing must not hide a trainer that hangs.
+    private static List<Worker> watched(Attempt attempt) {
+        return attempt.workers().stream()
+                .filter(one -> one.state() == WorkerState.RUNNING && !one.left() && one.awaited())
+                .toList();
     }
 }

@@ -154,8 +154,7 @@ public final class ElasticGrowth {
                                 place(
                                         placer,
                                         one.gang,
-                                        one.gang.job().spec(),
-                                        step,
+                                        run,
                                         one.gang.job().avoidNodes(),
                                         one.target));
         for (Allocation place : places) {
@@ -170,13 +169,8 @@ public final class ElasticGrowth {
     /// {@return places for more workers of a running gang, which stay taken; empty when there are
     /// none}
     public static List<Allocation> place(
-            Placer placer,
-            RunningGang gang,
-            JobSpec spec,
-            int step,
-            List<Integer> avoided,
-            Target target) {
-        Shape.Key key = Shape.Key.of(spec, avoided, false).withoutSpares(step);
+            Placer placer, RunningGang gang, Run growth, List<Integer> avoided, Target target) {
+        Shape.Key key = Shape.Key.of(growth.spec(), avoided, false).withoutSpares(growth.places());
         List<Allocation> members = gang.members();
         List<Allocation> places =
                 GpuChoice.arrange(

@@ -2,6 +2,7 @@ package io.stoker.simulator.fleet;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.CheckpointRulesBuilder;
+import io.stoker.model.JobSpec;
 import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.worker.Membership;
@@ -70,6 +71,21 @@ final class Pacing implements PacedWork.World {
                         this);
         work.stated = worker.checkpoint;
         return work;
+    }
+
+    /// {@return whether a worker's progress depends on the others of its attempt} Where the job
+    /// waits for a role that restarts alone, each worker runs for itself.
+    boolean isShared(Order.StartWorker order) {
+        JobSpec job = order.spec();
+        Membership membership = order.gang().membership();
+        if (!membership.hasRoles()) {
+            return active || job.elastic().active() || !membership.peers().isEmpty();
+        }
+        return active
+                && job.programs().stream()
+                        .noneMatch(one ->
+                                one.group() > 0
+                                        && (one.primary() || !RolePrograms.hasPrimary(job)));
     }
 
     /// {@return how much longer than its process alone a worker takes to start, ms}

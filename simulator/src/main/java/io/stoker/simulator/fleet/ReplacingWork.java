@@ -2,6 +2,7 @@ package io.stoker.simulator.fleet;
 
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.gang.WorkerRetries;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.WorkerImage;
@@ -83,8 +84,15 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
                         .toList());
     }
 
+    /// {@return the worker-milliseconds that an attempt has spent on its job's work}
+    static long workerMillis(JobSpec spec, AttemptImage attempt, long now) {
+        return RolePrograms.hasPrimary(spec) && attempt.startedAt() != 0
+                ? (now - attempt.startedAt()) * RolePrograms.awaitedWorkers(spec)
+                : attempt.workerMillis(now) - idleMillis(attempt, now);
+    }
+
     /// {@return the worker-milliseconds that an attempt has spent waiting and joining}
-    static long idleMillis(AttemptImage attempt, long now) {
+    private static long idleMillis(AttemptImage attempt, long now) {
         long sum = 0;
         for (WorkerImage one : attempt.workers()) {
             if (one.state() != WorkerState.SPARE) {

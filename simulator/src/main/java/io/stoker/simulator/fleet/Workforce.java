@@ -3,7 +3,6 @@ package io.stoker.simulator.fleet;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.command.Command;
-import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
@@ -286,19 +285,7 @@ final class Workforce {
         node.add(worker.slot, worker.epoch);
         liveWorkers++;
         Membership membership = order.gang().membership();
-        boolean together =
-                membership.hasRoles()
-                        ? pacing.active()
-                                && order.spec().programs().stream()
-                                        .noneMatch(one ->
-                                                one.group() > 0
-                                                        && (one.primary()
-                                                                || !RolePrograms.hasPrimary(
-                                                                        order.spec())))
-                        : pacing.active()
-                                || order.spec().elastic().active()
-                                || !membership.peers().isEmpty();
-        if (together && worker.runMillis != RunTimes.FOREVER) {
+        if (pacing.isShared(order) && worker.runMillis != RunTimes.FOREVER) {
             SharedWork work =
                     shared.computeIfAbsent(order.epoch(), _ -> pacing.work(worker, order));
             if (work instanceof ReplacingWork gang) {
@@ -357,18 +344,11 @@ final class Workforce {
             }
         }
         long now = timers.now();
-        if (!running.isEmpty()) {
-            long workerMillis = attempt.workerMillis(now) - ReplacingWork.idleMillis(attempt, now);
-            long awaitedMillis =
-                    RolePrograms.hasPrimary(job.spec())
-                            ? (now - attempt.startedAt()) * RolePrograms.awaitedWorkers(job.spec())
-                            : workerMillis;
-            running.stream()
-                    .flatMap(one -> one.work.stream())
-                    .findFirst()
-                    .ifPresent(work ->
-                            work.takeOver(attempt.startedAt() == 0 ? workerMillis : awaitedMillis));
-        }
+        running.stream()
+                .flatMap(one -> one.work.stream())
+                .findFirst()
+                .ifPresent(work ->
+                        work.takeOver(ReplacingWork.workerMillis(job.spec(), attempt, now)));
         for (SimulatedWorker worker : running) {
             if (worker.work.isPresent() && !attempt.roster().hasJoined(worker.rank)) {
                 load(worker);
