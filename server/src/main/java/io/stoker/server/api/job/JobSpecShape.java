@@ -110,22 +110,27 @@ public final class JobSpecShape {
                 SetupCommand.of(spec).orElse(null),
                 spec.setupKey().orElse(null),
                 Matrix.of(spec).map(Matrix::asWritten).orElse(Map.of()),
-                spec.privateVariables().names().stream()
-                        .map(RolePrograms::plainName)
-                        .distinct()
-                        .toList(),
+                privateNames(spec),
                 NamedInputs.texts(spec),
                 Json.orNull(spec.results().name()),
                 spec.search().map(JobSpecShape::search).orElse(null));
     }
 
     private static Search search(SearchRules search) {
-        
+
         return new Search(
                 Json.orNull(search.metric()),
                 !search.compares() ? null : search.maximizes() ? "max" : "min",
                 search.stops() ? "halving" : "none",
-                search.trials() > 0 ? search.trials() : null, search.seed() != 0 || search.trials() > 0 ? search.seed() : null);
+                search.trials() > 0 ? search.trials() : null,
+                search.seed() != 0 || search.trials() > 0 ? search.seed() : null);
+    }
+
+    private static List<String> privateNames(JobSpec spec) {
+        return spec.privateVariables().names().stream()
+                .map(RolePrograms::plainName)
+                .distinct()
+                .toList();
     }
 
     private static JobSpecification.Preemption preemption(JobSpec spec) {
