@@ -4,20 +4,7 @@ import { html } from 'lit';
 import { simulates, smallFleet } from './core/fleet.js';
 import { maySubmit, myName, seesAll } from './core/roles.js';
 
-/**
- * @typedef {object} Screen
- * @property {string} name the route and the file name
- * @property {string} title
- * @property {string} [key] typed after `g`; a screen with a key appears in the navigation
- * @property {string} [help] its label in the keyboard help; the name by default
- * @property {string} [icon] an SVG path on a 16 x 16 grid
- * @property {() => boolean} [offered] whether the navigation shows it; always by default
- * @property {boolean} [daily] whether an ordinary user's navigation shows it without being unfolded
- * @property {string} [parent] for a detail screen, the list that the navigation marks
- * @property {(argument: string) => import('lit').TemplateResult} view
- * @property {(argument: string) => string[]} topics the stream topics that it draws
- * @property {(argument: string, filters: Record<string, string>) => string} cli the equivalent command
- */
+/** @import { Screen } from 'types/screens.js' */
 
 // A large fleet is queried page by page instead of streamed.
 const nodes = () => (smallFleet() ? ['nodes'] : []);
@@ -87,6 +74,16 @@ export const SCREENS = [
     topics: () => [],
     cli: (_, { open }) => (/^[\w.-]+$/.test(open ?? '') ? `stoker service show ${open}` : 'stoker services'),
     icon: 'M2 8h4m0 0l3-4.5h5M6 8h8M6 8l3 4.5h5',
+  },
+  {
+    name: 'workflows',
+    title: 'Workflows',
+    key: 'p',
+    daily: true,
+    view: (id) => html`<workflows-screen .runId=${id}></workflows-screen>`,
+    topics: () => [],
+    cli: (id) => (/^w\d+$/.test(id) ? `stoker workflow ${id}` : 'stoker workflows'),
+    icon: 'M2.5 2.5h4v4h-4zM9.5 9.5h4v4h-4zM4.5 6.5v5h5',
   },
   {
     name: 'schedules',

@@ -3,12 +3,7 @@ import { html, nothing } from 'lit';
 import { moment, duration, now } from '../core/format.js';
 import { link } from '../core/router.js';
 
-/**
- * @typedef {{p10: string | null, p50: string | null, p90: string | null, basis: string, ageSeconds: number}} Start
- * @typedef {{job: number, owner: string, gpus: number, expectedRelease: string | null, atLimit?: boolean}} Blocker
- * @typedef {{change: string, startsIn: string, who: string}} Remedy
- * @typedef {{estimate: Start | null, blockers?: Blocker[], whatWouldHelp?: Remedy[]}} Advice
- */
+/** @import { Start, Blocker, Remedy, Advice } from 'types/advice.js' */
 
 /** @param {string | null} time */
 const fromNow = (time) => (time ? `in ${duration((Date.parse(time) - now()) / 1000)}` : 'not foreseen');

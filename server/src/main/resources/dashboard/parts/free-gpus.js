@@ -5,12 +5,7 @@ import { seesAll } from '../core/roles.js';
 import { link } from '../core/router.js';
 import { problemMark, realmMark } from './marks.js';
 
-/**
- * @typedef {{name: string, free: number, owner?: string}} OnNode
- * @typedef {{type: string, realm: string, total: number, free: number, allocated: number, reserved: number,
- *   freeOnOwnedNodes: number, mostOnOneNode: number, nodeCount: number, nodes: OnNode[]}} GpuType
- * @typedef {{user: string, gpuMilli: number}} Holder
- */
+/** @import { OnNode, GpuType, Holder } from 'types/free-gpus.js' */
 
 /** @param {OnNode} node */
 const nodeChip = ({ name, free, owner }) =>

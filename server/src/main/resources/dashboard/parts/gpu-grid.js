@@ -5,11 +5,7 @@ import { gpuState } from '../core/states.js';
 import { timeLeft } from './job-words.js';
 import { ownerMark, realmMark } from './marks.js';
 
-/**
- * @typedef {{id: number, name: string, task?: string, user: string, lastStepAt?: string, limitAt?: string}} Holder
- * @typedef {{node: string, index: number, type: string, realm: string, virtual: boolean, state: string,
- *   heldMilli: number, jobs: Holder[], owner?: string, reservation?: string}} Gpu
- */
+/** @import { Holder, Gpu } from 'types/gpu-grid.js' */
 
 /** @param {Holder} job */
 function holder({ id, name, task, user, lastStepAt, limitAt }) {

@@ -2,11 +2,7 @@ import { get } from '../core/api.js';
 import { Part, html, nothing } from '../core/part.js';
 import { mayReadLog } from '../core/roles.js';
 
-/**
- * @typedef {{line: ?string, lastLines: string[], problem: string}} LastError
- * @typedef {{metadata: {id: number}, spec: {user: string, queue: string, realm: string},
- *   status: {state: string, attempt: number, retries: number, tasks: ?{failed: number}}}} Job
- */
+/** @import { LastError, Job } from 'types/last-error.js' */
 
 const MAX_KEPT = 500;
 

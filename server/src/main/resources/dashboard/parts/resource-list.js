@@ -21,7 +21,7 @@ export class ResourceList extends Fresh {
   }
 
   /**
-   * @param {'Delete' | 'Revoke' | 'Pause' | 'Resume' | 'Disable' | 'Enable'} label
+   * @param {'Delete' | 'Revoke' | 'Pause' | 'Resume' | 'Disable' | 'Enable' | 'Cancel' | 'Requeue'} label
    * @param {string} name the item
    * @param {string} [warning] must be confirmed first
    */
@@ -32,7 +32,7 @@ export class ResourceList extends Fresh {
       ['delete', 'revoke'].includes(verb) ? call('DELETE', path) : call('POST', `${path}/${verb}`, {});
     const click = async () => {
       if (warning && !(await confirm({ title: `${label} ${name}?`, text: warning, yes: label }))) return;
-      if (await attempt(`${name} ${verb}d`, send)) this.refresh();
+      if (await attempt(`${name} ${verb === 'cancel' ? 'cancelle' : verb}d`, send)) this.refresh();
     };
     return html` <button class=${warning ? 'small danger' : 'small'} @click=${click}>${label}</button>`;
   }

@@ -10,29 +10,7 @@ import { billingMap } from '../parts/billing-map.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { segments } from '../parts/segments.js';
 
-/**
- * @typedef {object} Item
- * @property {string} [user]
- * @property {string} [queue]
- * @property {string} [gpuType]
- * @property {string} [hour]
- * @property {string} [day]
- * @property {string} [month]
- * @property {number} jobs
- * @property {number} gpuHours
- * @property {number} wastedRatio
- * @property {number} energyKwh
- * @property {number | null} idleGpuHours
- * @property {number | null} measuredEnergyKwh
- * @property {number | null} carbonKg
- * @property {number | null} costDollars
- * @property {number | null} wastedDollars
- * @property {number} knownCostDollars
- * @property {number} unpricedGpuHours
- * @typedef {{items: Item[], total: Item, gaps: {from: string | null, until: string}[]}} Report
- * @typedef {{key: string, label: string, from: number, until: number}} Period
- * @typedef {{cost: {dollarsPerSecond: number | null} | null, nodes: {simulated: number}}} Cluster
- */
+/** @import { Item, Report, Period, Cluster } from 'types/cost.js' */
 
 const HOUR_MILLIS = 3_600_000;
 const MAX_MAP_ROWS = 20;

@@ -8,12 +8,7 @@ import { dateMark, empty } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing } from '../parts/table.js';
 
-/**
- * @typedef {object} Reservation
- * @property {{name: string}} metadata
- * @property {{kind: string, cron: ?string, zone: ?string, queues: string[], users: string[], note: string}} spec
- * @property {{open: boolean, startAt: ?string, endAt: ?string, nodes: string[], gpus: number}} status
- */
+/** @import { Reservation } from 'types/reservations.js' */
 
 const MAX_NAMED_NODES = 8;
 

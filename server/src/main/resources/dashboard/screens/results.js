@@ -9,11 +9,7 @@ import { dateMark, empty } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing, table } from '../parts/table.js';
 
-/**
- * @typedef {{version: number, state: string, savedAt: string, bytes: number, copies: string[], problem: ?string,
- *   job: number, jobName: string, checkpoint: boolean, commit: ?string, namedInputs: string[]}} Version
- * @typedef {{name: string, owner: string, sharedWith: string[], versionCount: number, versions: Version[]}} Result
- */
+/** @import { Version, Result } from 'types/results.js' */
 
 /** @param {Result} result @param {string} [below] @param {number} [version] */
 const address = ({ name, owner }, below = '', version = undefined) =>

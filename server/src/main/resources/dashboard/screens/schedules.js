@@ -5,18 +5,13 @@ import { dateMark, empty, jobMark } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing } from '../parts/table.js';
 
-/**
- * @typedef {object} Schedule
- * @property {{name: string}} metadata
- * @property {{cron: string, zone: string, overlap: string, paused: boolean, job: {user: string, queue: string}}} spec
- * @property {{nextTimes: string[], runs: {dueAt: string, jobId: number, state: ?string}[]}} status
- */
+/** @import { Schedule } from 'types/schedules.js' */
 
 /** @param {Schedule} schedule */
 const lastRuns = ({ status }) =>
   status.runs.slice(0, 3).map(
-    ({ dueAt, jobId, state }) => html`<div>${dateMark(dueAt)}
-  ${jobId ? html`<a class="job-chip" href=${link('job', String(jobId))}>${jobId}</a>` : 'skipped'} ${state ? jobMark(state) : nothing}</div>`,
+    ({ dueAt, jobId, state, workflow }) => html`<div>${dateMark(dueAt)}
+  ${jobId ? html`<a class="job-chip" href=${workflow ? link('workflows', workflow) : link('job', String(jobId))}>${workflow ?? jobId}</a>` : 'skipped'} ${state ? jobMark(state) : nothing}</div>`,
   );
 
 class SchedulesScreen extends Part {

@@ -6,11 +6,7 @@ import { dateMark, empty } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing } from '../parts/table.js';
 
-/**
- * @typedef {{name: string, disabled: boolean, disabledBy: ?string, role: ?string, groups: string[], queues: string[], defaultQueue: string,
- *   running: number, pending: number, heldGpuMilli: number, services: number, schedules: number}} User
- * @typedef {{id: string, user: string, role: string, queues: string[], note: string, expiresAt: ?string, usedAt: ?string, expired: boolean}} Token
- */
+/** @import { User, Token } from 'types/users.js' */
 
 /** An administrator's own token may be the last one; `stoker token rotate` replaces it. @param {Token} token */
 const offersRevoke = (token) =>

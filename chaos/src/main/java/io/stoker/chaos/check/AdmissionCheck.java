@@ -25,8 +25,8 @@ final class AdmissionCheck implements Check {
 
     @Override
     public void event(long now, Event event, ClusterState state) {
-        if (!(event instanceof Event.JobEvent e
-                && state.jobs().get(e.jobId()) instanceof Job job)) {
+        if (!(event instanceof Event.JobEvent e && state.jobs().get(e.jobId()) instanceof Job job)
+                || ReplicaTemplate.isRollout(job.spec())) {
             return;
         }
         JobSpec spec = job.spec();

@@ -36,6 +36,7 @@ public interface Check {
                 new PreemptionCheck(),
                 new AgeCheck(),
                 new InputCheck(),
+                new WorkflowCheck(),
                 new SearchCheck(),
                 new QuietCheck(),
                 new SurvivorCheck(),

@@ -224,6 +224,10 @@ final class JobSteps {
 
     private void workflow(Step step) {
         JobSpec job = admitted(file(step));
+        if (step.word(1).equals("pipeline")) {
+            new WorkflowSteps(client).run(job);
+            return;
+        }
         var second =
                 new Workflow.Step(
                         job.toBuilder().name("second").build(),

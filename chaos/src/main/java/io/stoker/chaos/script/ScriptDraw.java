@@ -351,6 +351,9 @@ public final class ScriptDraw {
         if (draw.uses(Feature.CHECKPOINTS, 0.3)) {
             String node = draw.fixedNode();
             steps.add(new Step(1, "finding " + node + " 4800"));
+            if (seed % 4 == 3) {
+                steps.add(new Step(1, "set POLICY cluster 4800 health=act"));
+            }
             steps.add(
                     new Step(
                             1,
@@ -404,7 +407,7 @@ public final class ScriptDraw {
                         + "; schedule: {cron: \"*/4 * * * *\", overlap: "
                         + draw.oneOf("skip", "queue")
                         + "}");
-        add(Feature.DEPENDENCIES, 0.3, "workflow flow " + JobDraw.small(draw));
+        add(Feature.DEPENDENCIES, 0.3, "workflow pipeline " + JobDraw.small(draw));
         add(Feature.FAILOVERS, 0.4, "failover");
         add(Feature.POLICY_CHANGES, 0.4, "policy " + String.join(" ", ClusterDraw.policy(draw)));
         add(
