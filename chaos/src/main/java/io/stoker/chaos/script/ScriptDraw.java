@@ -50,7 +50,7 @@ public final class ScriptDraw {
         for (int round = 0; round < 3; round++) {
             script.operations();
         }
-        script.risk();
+        script.risk(seed);
         script.teams();
         script.replacements();
         script.revisions();
@@ -347,7 +347,7 @@ public final class ScriptDraw {
     }
 
     /// Failure risk asks only long jobs to save.
-    private void risk() {
+    private void risk(long seed) {
         if (draw.uses(Feature.CHECKPOINTS, 0.3)) {
             String node = draw.fixedNode();
             steps.add(new Step(1, "finding " + node + " 4800"));
