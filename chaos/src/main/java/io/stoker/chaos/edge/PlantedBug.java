@@ -481,12 +481,12 @@ public enum PlantedBug {
             "ended jobs stay whatever their size",
             "ended-jobs-unbounded",
             givesNothing("control.state.LargeJobs", "surplus", "surplus")),
-    SEARCH_KEEPS_TOO_FEW(
-2,
-"a search keeps one trial at each rung",
-"strong-trial-stopped",
-gives("model.search.SearchProgress", "weakAt", "max", 1)),
-UNCHANGED_POOL_WRITTEN(
+    SEARCH_ALWAYS_STOPS(
+            2,
+            "a search stops trials in spite of `stop: none`",
+            "stopped-without-rule",
+            gives("control.decide.ArrayDecisions", "report", "stops", 1)),
+    UNCHANGED_POOL_WRITTEN(
             7,
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",

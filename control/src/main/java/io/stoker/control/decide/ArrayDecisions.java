@@ -20,6 +20,7 @@ import io.stoker.model.command.ReportTrial;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.TrialReported;
 import io.stoker.model.reason.CancelSource;
+import io.stoker.model.search.Rung;
 import io.stoker.model.search.SearchProgress;
 import io.stoker.model.search.SearchRules;
 import io.stoker.model.search.TrialReport;
@@ -339,9 +340,9 @@ public final class ArrayDecisions {
         }
         SearchProgress next = tasks.search().withReport(place, c.report());
         var events = new ArrayList<Event>(List.of(new TrialReported(task.id(), c.report())));
-        next.reportOf(place).rungs().stream()
+        List<Rung> rungs = rules.stops() ? next.reportOf(place).rungs() : List.of();
+        rungs.stream()
                 .skip(before.rungs().size())
-                .filter(_ -> rules.stops())
                 .flatMap(rung -> next.weakAt(rules, rung.number()).stream())
                 .flatMap(weak ->
                         Stream.ofNullable(state.jobs().get(ArrayTask.numberOf(array.id(), weak))))
