@@ -149,7 +149,9 @@ final class RoleFields {
             return job;
         }
         String conflict = service ? "a service" : fields.has("map") ? "map" : "";
-        if (job.realm() == Realm.REAL && job.workload() instanceof Workload.Builtin builtin) {
+        if (job.realm() == Realm.REAL
+                && fields.has("workload")
+                && job.workload() instanceof Workload.Builtin builtin) {
             entries.stream()
                     .filter(entry -> Stream.of("run", "setup", "image").anyMatch(entry::has))
                     .findFirst()
