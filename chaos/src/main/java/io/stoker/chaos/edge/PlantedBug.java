@@ -359,6 +359,11 @@ public enum PlantedBug {
             "the survivors of a gang that is given up cannot save",
             "survivor-gets-no-notice",
             gives("control.loop.StopCauses", "of", "savesFirst", 0)),
+    SERVERS_OUTLIVE_TRAINER(
+            7,
+            "a job goes on after its primary role has ended",
+            "job-outlives-primary-roles",
+            gives("control.decide.AttemptDecisions", "memberExited", "isLastPrimary", 0)),
     START_WITHOUT_DEADLINE(
             2,
             "a start that hangs is ended only in a rollout",
