@@ -73,4 +73,9 @@ public record ArrayTask(long arrayId, int index, int count, int least, int most,
         String text = job.environment().getOrDefault("STOKER_ARRAY_TASK_ID", "");
         return !text.isEmpty() && text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
     }
+
+    /// {@return whether a job that is no task repeats one}
+    public static boolean isRepeatedBy(JobSpec job) {
+        return job.task().isEmpty() && indexOf(job) >= 0;
+    }
 }

@@ -1,5 +1,6 @@
 package io.stoker.agent.launch;
 
+import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.RefusedStarts;
 import io.stoker.model.queue.JobQueues;
@@ -77,6 +78,10 @@ public record SlurmVariables(
                     all.putAll(task.variables("SLURM"));
                     all.put("SLURM_ARRAY_TASK_STEP", "1");
                 });
+        if (ArrayTask.isRepeatedBy(spec)) {
+            all.put("SLURM_ARRAY_JOB_ID", Long.toString(order.jobId()));
+            all.put("SLURM_ARRAY_TASK_ID", Integer.toString(ArrayTask.indexOf(spec)));
+        }
         return all;
     }
 

@@ -25,10 +25,14 @@ final class OwnerAccess implements Closeable {
     private static final int READ = 0400;
     private static final int READ_AND_SEARCH = 0500;
 
-    /// By file key, because several readers may need one file at once.
-    private static final Map<Object, Grant> GRANTS = new ConcurrentHashMap<>();
+    /// The permissions that are given now. A file has one mode for all its readers, also for those
+    /// of another agent in this process, so the process has one table.
+    private static final class Grants {
+        static final Grants OF_PROCESS = new Grants();
 
-    private static final AtomicLong REVOKED = new AtomicLong();
+        final Map<Object, Grant> byFileKey = new ConcurrentHashMap<>();
+        final AtomicLong revoked = new AtomicLong();
+    }
 
     private final Deque<Found> held = new ArrayDeque<>();
 
@@ -53,14 +57,14 @@ final class OwnerAccess implements Closeable {
     private static Found find(Path path, FileRights.Call<PosixFileAttributes> stat)
             throws IOException {
         while (true) {
-            long revoked = REVOKED.get();
+            long revoked = Grants.OF_PROCESS.revoked.get();
             PosixFileAttributes found = stat.run();
             int mode = found.permissions().stream().mapToInt(one -> 0400 >> one.ordinal()).sum();
-            if (GRANTS.get(found.fileKey()) instanceof Grant grant) {
+            if (Grants.OF_PROCESS.byFileKey.get(found.fileKey()) instanceof Grant grant) {
                 return new Found(path, found, mode & ~grant.bits());
             }
             // Otherwise the mode may be that of a grant which has just ended.
-            if (revoked == REVOKED.get()) {
+            if (revoked == Grants.OF_PROCESS.revoked.get()) {
                 return new Found(path, found, mode);
             }
         }
@@ -70,7 +74,7 @@ final class OwnerAccess implements Closeable {
     void grant(Found file) {
         int bits = (file.attributes().isDirectory() ? READ_AND_SEARCH : READ) & ~file.mode();
         if (bits != 0) {
-            GRANTS.merge(
+            Grants.OF_PROCESS.byFileKey.merge(
                     file.attributes().fileKey(),
                     new Grant(bits, 1),
                     (others, _) -> new Grant(others.bits(), others.readers() + 1));
@@ -110,14 +114,14 @@ final class OwnerAccess implements Closeable {
     @Override
     public void close() {
         while (held.poll() instanceof Found file) {
-            GRANTS.computeIfPresent(
+            Grants.OF_PROCESS.byFileKey.computeIfPresent(
                     file.attributes().fileKey(),
                     (_, grant) -> {
                         if (grant.readers() > 1) {
                             return new Grant(grant.bits(), grant.readers() - 1);
                         }
                         change(file, mode -> mode & ~grant.bits());
-                        REVOKED.incrementAndGet();
+                        Grants.OF_PROCESS.revoked.incrementAndGet();
                         return null;
                     });
         }

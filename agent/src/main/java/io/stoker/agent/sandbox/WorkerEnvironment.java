@@ -9,6 +9,7 @@ import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.launch.TorchVariables;
 import io.stoker.agent.workdir.NoticeFile;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Workload;
@@ -225,6 +226,9 @@ public record WorkerEnvironment(
         variables.put("STOKER_TOPOLOGY_BLOCK", location.get().block());
         variables.put("STOKER_TOPOLOGY_RACK", location.get().rack());
         spec.task().ifPresent(task -> variables.putAll(task.variables("STOKER")));
+        if (ArrayTask.isRepeatedBy(spec)) {
+            variables.put("STOKER_ARRAY_JOB_ID", Long.toString(order.jobId()));
+        }
         if (!apiUrl.isEmpty()) {
             variables.put("STOKER_API", apiUrl);
         }

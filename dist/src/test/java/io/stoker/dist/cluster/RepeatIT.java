@@ -187,6 +187,33 @@ jobs:
     }
 
     @Test
+    void aQueuesDefaultsFollowTheNewNumberOfGpus() throws IOException {
+        stoker("queue", "create", "sized", "--memory-per-gpu", "100MiB", "--cpus-per-gpu", "0.2");
+        String job = completed("{queue: sized, gpus: 1, cpus: 0.5, run: 'true'}");
+
+        Json again = shown(repeated(job, "--gpus", "2"));
+
+        assertThat(List.of(again.at("spec.memoryMib").text(), again.at("spec.cpuMilli").text()))
+                .containsExactly("200", "500");
+    }
+
+    @Test
+    void aTaskOfABatchScriptHasItsEnvironment() throws IOException {
+        Files.writeString(
+                folder.resolve("job.sh"),
+                "#!/bin/sh\n#SBATCH --array=3-4 --output=out-%A_%a\necho $SLURM_ARRAY_JOB_ID $SLURM_ARRAY_TASK_ID $MINE $LR\n");
+        String array =
+                shell().set("MINE", "kept")
+                        .run("submit", "job.sh", "--parsable", "--wait")
+                        .out()
+                        .strip();
+
+        String again = repeated(array + "_4", "-e", "LR=2");
+
+        assertThat(folder.resolve("out-%s_4".formatted(again))).hasContent(again + " 4 kept 2");
+    }
+
+    @Test
     void rolesKeepTheirPrograms() throws IOException {
         String job =
                 completed(

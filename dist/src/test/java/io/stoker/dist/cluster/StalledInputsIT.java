@@ -211,14 +211,19 @@ class StalledInputsIT {
         return bytes;
     }
 
+    /// Ends when the test closes the channel.
     private static void readSlowly(InputStream bytes) {
-        try {
-            while (true) {
-                bytes.skipNBytes(256 << 10);
-                Thread.sleep(200);
-            }
-        } catch (IOException | InterruptedException closed) {
-            // The test has closed the channel.
-        }
+        TestWaits.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(200))
+                .forever()
+                .until(() -> {
+                    try {
+                        bytes.skipNBytes(256 << 10);
+                        return false;
+                    } catch (IOException closed) {
+                        return true;
+                    }
+                });
     }
 }

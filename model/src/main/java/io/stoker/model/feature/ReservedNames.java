@@ -102,6 +102,7 @@ public final class ReservedNames {
                 JobFiles.GIT_COMMIT,
                 JobFiles.GIT_DIRTY,
                 PolicySpec.PRIVATE_SHM_VARIABLE,
+                "STOKER_ARRAY_TASK_ID",
                 "STOKER_FUNCTIONS",
                 "STOKER_GPU_NAME",
                 "STOKER_MPI_DEFAULT",

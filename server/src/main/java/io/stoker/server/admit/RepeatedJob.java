@@ -1,12 +1,14 @@
 package io.stoker.server.admit;
 
+import io.stoker.model.Admission;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.InputRules;
 import io.stoker.model.InputRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
-import io.stoker.model.TimeRules;
+import io.stoker.model.TimeRulesBuilder;
+import io.stoker.model.WaitFor;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.feature.JobFeature;
@@ -117,7 +119,13 @@ public record RepeatedJob(Controller controller, Optional<UploadStore> uploads) 
                 .labels(labels)
                 .held(false)
                 .externalId(Optional.empty())
-                .time(new TimeRules(job.time().limitMillis(), 0, 0, job.time().expectedMillis()))
+                .time(
+                        TimeRulesBuilder.builder(job.time())
+                                .beginAt(0)
+                                .deadlineAt(0)
+                                .admission(Admission.NONE)
+                                .waitFor(WaitFor.NONE)
+                                .build())
                 .elastic(job.elastic().withWanted(0))
                 .build();
     }
@@ -132,6 +140,8 @@ public record RepeatedJob(Controller controller, Optional<UploadStore> uploads) 
         if (variables.containsKey(OptionVariables.SUBMIT_DIR)) {
             variables.putAll(task.variables("SLURM"));
         }
+        // Its node sets them to its own number, so that it overwrites no file of the task.
+        variables.keySet().removeAll(List.of("STOKER_ARRAY_JOB_ID", "SLURM_ARRAY_JOB_ID"));
         return job.toBuilder()
                 .environment(variables)
                 .task(Optional.empty())

@@ -56,7 +56,7 @@ class HistoryApiTest {
             cluster.join("n1", Realm.REAL, 8);
             long good =
                     server.submit(
-                            "{\"name\":\"good\",\"task_id\":\"first\",\"user\":\"ada\",\"gpus\":1,\"run\":\"true\"}");
+                            "{\"name\":\"good\",\"task_id\":\"first\",\"user\":\"ada\",\"gpus\":1,\"run\":\"true\",\"env\":{\"LR\":1,\"HF_TOKEN\":\"x\"}}");
             cluster.untilRunning(good);
             cluster.logs.put(good + "/0", "hello\n");
             cluster.exit(good, 0, 0);
@@ -69,6 +69,7 @@ class HistoryApiTest {
             assertLists(server);
             assertThat(server.post("/api/v1/jobs/1/cancel", "").status()).isEqualTo(409);
             assertThat(server.get("/api/v1/jobs/99999").status()).isEqualTo(404);
+            assertRepeats(server);
 
             ScriptCommands.Reply sacct =
                     new SlurmCommands(cluster.controller())
@@ -178,6 +179,17 @@ class HistoryApiTest {
             }
         }
         asked.getLast().join();
+    }
+
+    private static void assertRepeats(TestServer server) {
+        String path = "/api/v1/jobs?user=ada&dryRun=true";
+        assertThat(server.post(path, "{\"from\":1}").body())
+                .contains("only the history has job 1", "HF_TOKEN");
+        assertThat(
+                        server.post(path, "{\"from\":1,\"env\":{\"HF_TOKEN\":\"y\"}}")
+                                .json()
+                                .at("/spec/env"))
+                .hasToString("{\"LR\":\"1\"}");
     }
 
     private static void assertLists(TestServer server) {
