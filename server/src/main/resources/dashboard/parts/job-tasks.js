@@ -71,7 +71,7 @@ class JobTasks extends JobPanel {
     const { search } = this.job.spec;
     const metric =
       this.chosen.metric ?? search?.metric ?? lossName(all) ?? all.find((name) => name !== 'step_seconds') ?? '';
-    const goal = metric === search?.metric ? search.goal === 'max' : undefined;
+    const goal = search && metric === search.metric ? search.goal === 'max' : undefined;
     const highest = this.chosen.highest ?? goal ?? !LOWER_IS_BETTER.test(metric);
     const value = metricOf(metric);
     const ranked = sorted(tasks, value, highest).filter((task) => value(task) !== undefined);
@@ -150,7 +150,7 @@ class JobTasks extends JobPanel {
     /** @param {string | number} id */
     const pointsOf = (id) => {
       const known = this.curves.get(Number(id));
-      return known?.metric === metric ? known.points : [];
+      return known && known.metric === metric ? known.points : [];
     };
     const points = drawn.flatMap((task) => pointsOf(task.id));
     const axis = hasSteps(points) ? 'step' : 'second';

@@ -168,7 +168,8 @@ class JobScreen extends Part {
 
   summary(job) {
     const { metadata, spec, status } = job;
-    const labels = Object.entries(metadata.labels).filter(([name]) => !name.startsWith('stoker/') && name !== 'stoker.io/worker-retries');
+    const { 'stoker.io/workflow-run': run, ...own } = metadata.labels;
+    const labels = Object.entries(own).filter(([name]) => !name.startsWith('stoker/') && name !== 'stoker.io/worker-retries');
     return html`<div class="body"><dl class="facts">
       ${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
       ${fact('Per worker', [spec.gpus.count && `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU`, spec.cpuMilli && `${trim(spec.cpuMilli / 1000, 3)} CPU`,
@@ -182,6 +183,7 @@ class JobScreen extends Part {
       ${gpuFacts(job).map(([name, value]) => fact(name, value))}
       ${status.result ? resultFacts(status.result) : ''}
       ${status.nodes.length > LEAD_NODES ? fact('Nodes', nodeLinks(status.nodes, 32)) : ''}
+      ${run ? fact('Workflow', html`<a href=${link('workflows', run)}>${run}</a>`) : ''}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
         ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}

@@ -437,4 +437,23 @@ class TeamBrowserIT {
 
         assertThat(ada.innerText(".toast[data-tone=warn]")).contains("notifyCommand");
     }
+
+    @Test
+    void aUserContinuesAFailedWorkflowFromItsPage() {
+        call(
+                ada,
+                "POST",
+                "workflows",
+                "{name: 'flow', retries: 0, jobs: {prep: {run: 'test $STOKER_ATTEMPT = 2'}, train: {needs: ['prep'], run: 'true'}}}");
+        show(ada, "workflows");
+        ada.click("workflows-screen tr:has-text('failed') a.job-chip");
+        assertThat(ada.textContent("workflows-screen tr:has-text('skipped')"))
+                .contains("train", "prep did not complete");
+        errors.addAll(Accessibility.faults(ada));
+        Chromium.screenshot(ada, "workflow");
+        ada.click("workflows-screen button:text-is('Requeue')");
+        ada.waitForSelector("workflows-screen td:text-is('2 of 2')");
+        ada.click("workflows-screen a:text-is('train')");
+        ada.waitForSelector("job-screen a[href^='#/workflows/w']");
+    }
 }
