@@ -1,23 +1,30 @@
 package io.stoker.server.http;
 
-import io.stoker.model.search.TrialReport;
-import io.stoker.model.command.ReportTrial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Role;
+import io.stoker.model.RoleProgramBuilder;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.Workload;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.access.SigningKey;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.CheckpointReport.Outcome;
 import io.stoker.model.command.Command;
+import io.stoker.model.command.ReportTrial;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.search.TrialReport;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.access.AccessConfig;
+import io.stoker.server.access.PrivateFields;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.view.JobProgress;
@@ -94,7 +101,9 @@ class PrivateFieldsTest {
         submit(LIST + "kind: Service, name: one, replicas: 1");
         fail(4, Cause.USER_ERROR);
         awaitRunning(5);
-        submit(LIST + "array: 0-1%1, matrix: {X: [m4rker-a, m4rker-b]}, search: {metric: m4rker_loss}");
+        submit(
+                LIST
+                        + "array: 0-1%1, matrix: {X: [m4rker-a, m4rker-b]}, search: {metric: m4rker_loss}");
         submit(LIST + "name: one, schedule: '@yearly'");
         cluster.logs.put("1/0", "m4rker-log\n");
         plantWhatJobsWrite();
@@ -115,20 +124,21 @@ class PrivateFieldsTest {
     }
 
     @Test
-void othersSeeWhichTaskIsTheBestButNotItsValue() {
- String viewer = door.let("ben", AccessRole.VIEWER);
- long epoch = awaitRunning(7);
- cluster.ask(at -> new ReportTrial(at, 7, epoch, TrialReport.ofLast(0.8642)));
- cluster.ask(at -> new Command.ReportWorkerExited(at, 7, epoch, 0, WorkerExit.SUCCESS));
+    void othersSeeWhichTaskIsTheBestButNotItsValue() {
+        String viewer = door.let("ben", AccessRole.VIEWER);
+        long epoch = awaitRunning(7);
+        cluster.ask(at -> new ReportTrial(at, 7, epoch, TrialReport.ofLast(0.8642)));
+        cluster.ask(at -> new Command.ReportWorkerExited(at, 7, epoch, 0, WorkerExit.SUCCESS));
 
- assertThat(door.get(viewer, "/api/v1/jobs/6").json().at("/status/tasks/best/id").asLong()).isEqualTo(7);
- for (String path : List.of("/api/v1/jobs/6", "/api/v1/jobs/6/tasks")) {
-  assertThat(door.get(owner, path).body()).contains("0.8642", MARKER);
-  assertThat(door.get(viewer, path).body()).doesNotContain("0.8642", MARKER);
- }
-}
+        assertThat(door.get(viewer, "/api/v1/jobs/6").json().at("/status/tasks/best/id").asLong())
+                .isEqualTo(7);
+        for (String path : List.of("/api/v1/jobs/6", "/api/v1/jobs/6/tasks")) {
+            assertThat(door.get(owner, path).body()).contains("0.8642", MARKER);
+            assertThat(door.get(viewer, path).body()).doesNotContain("0.8642", MARKER);
+        }
+    }
 
-@Test
+    @Test
     void othersReadAFailureFromItsCauseAndCode() {
         String viewer = door.let("ben", AccessRole.VIEWER);
         assertThat(message(viewer, 1)).isEqualTo("rank 1: exit code 127");
@@ -362,5 +372,30 @@ void othersSeeWhichTaskIsTheBestButNotItsValue() {
             return lines.takeWhile(line -> !line.matches("event: ?heatmap.*"))
                     .collect(Collectors.joining("\n"));
         }
+    }
+
+    @Test
+    void aRolesProgramAndVariablesAreHidden() {
+        JobSpec job =
+                JobSpec.builder("rl")
+                        .roles(List.of(new Role("server", 1, WorkerRequest.gpus(1))))
+                        .programs(
+                                List.of(
+                                        RoleProgramBuilder.builder(Role.Program.OF_JOB)
+                                                .run(
+                                                        Optional.of(
+                                                                new Workload.Script(
+                                                                        "serve swordfish")))
+                                                .primary(true)
+                                                .build()))
+                        .environment(
+                                new TreeMap<>(
+                                        Map.of(RolePrograms.variable("server", "A"), "swordfish")))
+                        .build();
+
+        JobSpec hidden = PrivateFields.hidden(job);
+
+        assertThat(hidden.toString()).doesNotContain("swordfish");
+        assertThat(hidden.programs().getFirst().primary()).isTrue();
     }
 }
