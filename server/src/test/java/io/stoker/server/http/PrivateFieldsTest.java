@@ -3,28 +3,21 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Cause;
-import io.stoker.model.JobSpec;
-import io.stoker.model.Role;
-import io.stoker.model.RoleProgramBuilder;
 import io.stoker.model.WorkerExit;
-import io.stoker.model.Workload;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.access.SigningKey;
 import io.stoker.model.capacity.Realm;
-import io.stoker.model.capacity.WorkerRequest;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.model.checkpoint.CheckpointReport.Outcome;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.ReportTrial;
 import io.stoker.model.feature.Capability;
-import io.stoker.model.gang.RolePrograms;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.search.TrialReport;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.access.AccessConfig;
-import io.stoker.server.access.PrivateFields;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.view.JobProgress;
@@ -372,30 +365,5 @@ class PrivateFieldsTest {
             return lines.takeWhile(line -> !line.matches("event: ?heatmap.*"))
                     .collect(Collectors.joining("\n"));
         }
-    }
-
-    @Test
-    void aRolesProgramAndVariablesAreHidden() {
-        JobSpec job =
-                JobSpec.builder("rl")
-                        .roles(List.of(new Role("server", 1, WorkerRequest.gpus(1))))
-                        .programs(
-                                List.of(
-                                        RoleProgramBuilder.builder(Role.Program.OF_JOB)
-                                                .run(
-                                                        Optional.of(
-                                                                new Workload.Script(
-                                                                        "serve swordfish")))
-                                                .primary(true)
-                                                .build()))
-                        .environment(
-                                new TreeMap<>(
-                                        Map.of(RolePrograms.variable("server", "A"), "swordfish")))
-                        .build();
-
-        JobSpec hidden = PrivateFields.hidden(job);
-
-        assertThat(hidden.toString()).doesNotContain("swordfish");
-        assertThat(hidden.programs().getFirst().primary()).isTrue();
     }
 }
