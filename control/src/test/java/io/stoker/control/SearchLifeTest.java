@@ -125,7 +125,7 @@ class SearchLifeTest {
         assertThat(t.stateOf(next)).isEqualTo(JobState.SCHEDULED);
         assertThat(t.job(next).spec().inputs()).containsExactly(task(2));
         String value = Matrix.expand(t.job(task(2)).spec()).environment().get("LR");
-assertThat(t.job(next).spec().environment()).isEqualTo(Map.of("STOKER_BEST_LR", value));
+        assertThat(t.job(next).spec().environment()).isEqualTo(Map.of("STOKER_BEST_LR", value));
         assertThat(t.job(strangers).spec().environment()).isEmpty();
     }
 

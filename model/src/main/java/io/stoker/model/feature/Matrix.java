@@ -36,7 +36,7 @@ public record Matrix(Map<String, Axis> axes, Optional<SearchRules> search) {
     public Matrix {
         axes = Collections.unmodifiableMap(new LinkedHashMap<>(axes));
         search = search.filter(SearchRules::shuffles);
-int trials = search.map(SearchRules::trials).orElse(0);
+        int trials = search.map(SearchRules::trials).orElse(0);
         if (axes.isEmpty() || axes.size() > MAX_NAMES) {
             throw wrong(
                     "1 to %d names, such as {LR: [0.1, 0.01]}".formatted(MAX_NAMES), axes.size());
@@ -146,7 +146,9 @@ int trials = search.map(SearchRules::trials).orElse(0);
     }
 
     public int taskCount() {
-        return search.map(SearchRules::trials).filter(trials -> trials > 0).orElseGet(this::combinations);
+        return search.map(SearchRules::trials)
+                .filter(trials -> trials > 0)
+                .orElseGet(this::combinations);
     }
 
     /// {@return the values of the task with this index, in the order of the names} They do not
@@ -189,7 +191,9 @@ int trials = search.map(SearchRules::trials).orElse(0);
         axes.forEach((name, axis) ->
                 written.put(
                         name,
-                        axis.isRange() ? Map.of(axis.kind().key(), axis.texts()) : axis.texts()));
+                        axis.isRange()
+                                ? Collections.singletonMap(axis.kind().key(), axis.texts())
+                                : axis.texts()));
         return written;
     }
 

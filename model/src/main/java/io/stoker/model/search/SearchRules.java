@@ -37,10 +37,13 @@ public record SearchRules(String metric, boolean maximizes, boolean stops, int t
         return search.isPresent() && search.get().compares();
     }
 
-    /// {@return whether the combinations come in a random order} A grid often improves along its lists, and no trial stops while each beats the earlier ones.
-public boolean shuffles() { return stops || trials > 0 || seed != 0; }
+    /// {@return whether the combinations come in a random order} A grid often improves along its
+    /// lists, and no trial stops while each beats the earlier ones.
+    public boolean shuffles() {
+        return stops || trials > 0 || seed != 0;
+    }
 
-/// {@return a number that is lower for a better value} NaN and both infinities are the worst.
+    /// {@return a number that is lower for a better value} NaN and both infinities are the worst.
     public double score(double value) {
         return !Double.isFinite(value) ? Double.POSITIVE_INFINITY : maximizes ? -value : value;
     }

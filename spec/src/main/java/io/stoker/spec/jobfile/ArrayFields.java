@@ -24,7 +24,8 @@ final class ArrayFields {
         Optional<String> array = fields.text("array");
         Optional<Map<String, Axis>> axes =
                 fields.map("matrix").map(map -> axes(fields, map, plain));
-        Optional<SearchRules> search = fields.map("search").flatMap(map -> search(map, axes.isPresent()));
+        Optional<SearchRules> search =
+                fields.map("search").flatMap(map -> search(map, axes.isPresent()));
         JobSpec job = search.isEmpty() ? plain : plain.toBuilder().search(search).build();
         JobSpec read;
         if (axes.isPresent() && (search.isPresent() || !fields.has("search"))) {
@@ -108,10 +109,7 @@ final class ArrayFields {
                 keys.choice("stop", new TreeMap<>(Map.of("halving", true, "none", false)));
         long seed = keys.whole("seed", 0, Integer.MAX_VALUE).orElse(0);
         boolean draws = keys.has("seed") || keys.has("trials");
-        int trials =
-                (int)
-                        keys.whole("trials", 1, SearchRules.MAX_TRIALS)
-                                .orElse(0);
+        int trials = (int) keys.whole("trials", 1, SearchRules.MAX_TRIALS).orElse(0);
         keys.finish();
         if (metric.isEmpty() && (!draws || maximizes.isPresent() || stops.orElse(false))) {
             keys.missing(

@@ -54,7 +54,7 @@ class ReservedNamesTest {
     /// Stoker gives these to programs, and reads them from no job.
     private static final String OUTPUTS =
             "STOKER_(EVENT|SUBJECT|TO|JOB_ID|RANK|ROLE_RANK|NODES|HOSTLIST|POOL|POOL_ACTION|NETWORK_DEFAULTS|INPUT_(DIR)?|SHELL_TEXT"
-                    + "|MATRIX_NAMES|JOB_NAME|ARRAY_JOB_ID|ARRAY_TASK_ID|CHECKPOINT_DIR)";
+                    + "|BEST_|MATRIX_NAMES|JOB_NAME|ARRAY_JOB_ID|ARRAY_TASK_ID|CHECKPOINT_DIR)";
 
     private final Path root = Tidy.repository();
 

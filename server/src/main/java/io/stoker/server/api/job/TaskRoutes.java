@@ -122,8 +122,10 @@ public record TaskRoutes(Views views) implements ResourceApi {
     /// The value by which a task was chosen is in the state, and so outlasts its curves.
     private static Map<String, @Nullable Double> metrics(
             JobImage array, TrialReport report, JobStatus.@Nullable Progress progress) {
-        Map<String, @Nullable Double> metrics =
-                new TreeMap<>(progress == null ? Map.of() : progress.scalars());
+        Map<String, @Nullable Double> metrics = new TreeMap<>();
+        if (progress != null) {
+            metrics.putAll(progress.scalars());
+        }
         String name = array.spec().search().map(SearchRules::metric).orElse("");
         if (report.last().isPresent() || !report.rungs().isEmpty() && !metrics.containsKey(name)) {
             metrics.put(name, Double.isFinite(report.value()) ? report.value() : null);
