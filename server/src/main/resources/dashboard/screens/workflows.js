@@ -60,7 +60,7 @@ class WorkflowsScreen extends Part {
     return this.runId
       ? html`<div class="screen-head"><h1>Workflow ${this.runId}</h1></div>${problemMark(problem)}${
           run &&
-          html`<section class="panel">${table(columns, [run])}</section><section class="panel">${table(STEPS, run.jobs)}</section>`
+          html`<div class="stack"><section class="panel">${table(columns, [run])}</section><section class="panel">${table(STEPS, run.jobs)}</section></div>`
         }`
       : html`<div class="screen-head"><h1>Workflows</h1><span class="grow"></span>${this.runs.searchField()}</div>
       <section class="panel">${listing(this.runs, columns, empty('No workflows', html`Submit a file with <code>jobs</code>.`))}</section>`;

@@ -452,7 +452,7 @@ class TeamBrowserIT {
         errors.addAll(Accessibility.faults(ada));
         Chromium.screenshot(ada, "workflow");
         ada.click("workflows-screen button:text-is('Requeue')");
-        ada.waitForSelector("workflows-screen td:text-is('2 of 2')");
+        ada.waitForSelector("workflows-screen td:has-text('2 of 2')");
         ada.click("workflows-screen a:text-is('train')");
         ada.waitForSelector("job-screen a[href^='#/workflows/w']");
     }

@@ -21,6 +21,8 @@ import io.stoker.model.search.SearchProgress;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
+import io.stoker.model.workflow.Workflow;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.server.history.HistoryReader;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.view.JobProgress;
@@ -58,6 +60,7 @@ class FieldVisibilityTest {
     /// Valid values for the public fields of records that check theirs.
     private static final List<Record> VALID =
             List.of(
+                    new Workflow("w", List.of(new Workflow.Step(JobSpec.named("a"), List.of()))),
                     JOB.withRoles(List.of(new Role("all", 1, JOB.worker()))),
                     CheckpointReport.saved(1, "", 1, 1),
                     ServiceSpec.of(JOB),
@@ -159,6 +162,7 @@ class FieldVisibilityTest {
     private static Set<Class<?>> reachableRecords() {
         var seen = new HashSet<Class<?>>();
         visit(Event.class, seen);
+        visit(WorkflowRun.class, seen);
         Stream.of(Views.class, HistoryReader.class)
                 .flatMap(type -> Arrays.stream(type.getMethods()))
                 .map(Method::getGenericReturnType)

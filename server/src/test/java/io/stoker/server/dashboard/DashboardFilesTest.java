@@ -88,7 +88,8 @@ class DashboardFilesTest {
     void modulesImportOnlyWhatExists() {
         List<String> missing = new ArrayList<>();
         for (Path module : files(".js")) {
-            Matcher found = IMPORT.matcher(text(module));
+            // The type checker alone reads an `@import`.
+            Matcher found = IMPORT.matcher(text(module).replaceAll("@import .*", ""));
             while (found.find()) {
                 String target = found.group(1);
                 if (target.startsWith(".")

@@ -156,4 +156,9 @@ public final class JobFile {
         Accepted accepted = read(tree, defaults, problems);
         return problems.isEmpty() ? accepted : new Refused(problems);
     }
+
+    /// {@return the job that a map in another file describes; its problems are the map's}
+    public static Accepted read(Fields fields, Defaults defaults) {
+        return JobDecoder.decode(fields, defaults);
+    }
 }

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Reads `schedule`: a cron rule as text, or `{cron, zone, overlap, paused}`.
-final class ScheduleFields {
+public final class ScheduleFields {
 
     private static final CronRule ANY = CronRule.utc("@daily");
 
@@ -40,7 +40,9 @@ final class ScheduleFields {
                         new ScheduleSpec(job.name(), cron, overlap, paused, job));
     }
 
-    static Optional<ScheduleSpec> read(Fields fields, Workflow workflow, SubmitterClock clock) {
+    public static Optional<ScheduleSpec> read(
+            Fields fields, Workflow workflow, JobFile.Defaults defaults) {
+        SubmitterClock clock = defaults.clock();
         return read(
                 fields,
                 clock,

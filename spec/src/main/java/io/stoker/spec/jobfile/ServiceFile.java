@@ -29,13 +29,13 @@ import java.util.regex.Pattern;
 
 /// Reads files with `kind: Service`: the keys of a job, and those that make it a service.
 public final class ServiceFile {
-    static final String KIND = "Service";
+    public static final String KIND = "Service";
 
     private static final long MAX_MILLIS = 7 * 86_400_000L;
     private static final int MAX_BODY_MIB = 256;
     private static final Pattern RATE =
             Pattern.compile("(.+?)\\s*(?:/\\s*(s|sec|second|m|min|minute|h|hour))?");
-    static final List<String> JOBS_ONLY =
+    public static final List<String> JOBS_ONLY =
             List.of(
                     "array",
                     "map",

@@ -3,7 +3,7 @@ package io.stoker.spec.document;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.spec.jobfile.JobFile;
-import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.workflow.WorkflowFile;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.workflow.WorkflowFile;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
 import java.util.List;

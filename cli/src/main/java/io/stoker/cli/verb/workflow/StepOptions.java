@@ -1,9 +1,9 @@
 package io.stoker.cli.verb.workflow;
 
 import io.stoker.spec.document.Tree;
-import io.stoker.spec.jobfile.SharedKeys;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.workflow.SharedKeys;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BinaryOperator;

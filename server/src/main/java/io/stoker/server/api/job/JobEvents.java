@@ -23,6 +23,8 @@ import io.stoker.model.plan.Promise;
 import io.stoker.model.reason.ReasonText;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.model.text.Plural;
+import io.stoker.server.api.job.event.PodEvents;
+import io.stoker.server.api.job.event.ReplacementEvents;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;

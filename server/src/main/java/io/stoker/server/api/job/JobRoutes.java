@@ -61,7 +61,7 @@ import io.stoker.server.view.Views;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.ServiceFile;
-import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.workflow.WorkflowFile;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.List;

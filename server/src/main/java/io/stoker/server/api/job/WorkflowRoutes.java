@@ -29,7 +29,7 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Tree;
-import io.stoker.spec.jobfile.WorkflowFile;
+import io.stoker.spec.workflow.WorkflowFile;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.stoker.server.api.job;
+package io.stoker.server.api.job.event;
 
 import io.stoker.model.event.PodEvent;
 import io.stoker.model.feature.PodJob;
@@ -8,10 +8,10 @@ import io.stoker.server.api.resource.Names;
 import io.stoker.server.view.Views;
 
 /// The texts of [PodEvent]s.
-final class PodEvents {
+public final class PodEvents {
     private PodEvents() {}
 
-    static EventText describe(String job, PodEvent event, Views views) {
+    public static EventText describe(String job, PodEvent event, Views views) {
         return switch (event) {
             case PodEvent.JobReshaped e ->
                     EventText.of(

@@ -1,8 +1,9 @@
-package io.stoker.spec.jobfile;
+package io.stoker.spec.workflow;
 
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
+import io.stoker.spec.jobfile.ServiceFile;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

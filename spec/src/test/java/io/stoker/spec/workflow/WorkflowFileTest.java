@@ -1,4 +1,4 @@
-package io.stoker.spec.jobfile;
+package io.stoker.spec.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import io.stoker.model.workflow.Workflow.Need;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Trees;
+import io.stoker.spec.jobfile.JobFile;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +109,8 @@ class WorkflowFileTest {
         assertThat(problems("jobs: {a: {run: x}}\n"))
                 .containsExactly("/name: expected the workflow's name");
         assertThat(problems("name: n\njobs: {a: {run: x, schedule: \"@daily\", name: a}}\n"))
-                .containsExactly("/jobs/a/schedule: expected none in a workflow; leave it out");
+                .containsExactly(
+                        "/jobs/a/schedule: expected at the top of the file, found in a step");
         assertThat(problems("name: n\njobs: []\n"))
                 .containsExactly("/jobs: expected at least one job");
         assertThat(problems("name: n\njobs: {a: {run: x, needs: {a: afterok}}}\n"))

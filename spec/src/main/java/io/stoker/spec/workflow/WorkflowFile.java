@@ -1,4 +1,4 @@
-package io.stoker.spec.jobfile;
+package io.stoker.spec.workflow;
 
 import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Kind;
@@ -10,6 +10,9 @@ import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.document.Tree;
+import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.ScheduleFields;
+import io.stoker.spec.jobfile.ServiceFile;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Reads files with several jobs that wait for each other by name:
 ///
@@ -81,8 +85,7 @@ public final class WorkflowFile {
                         .read(problems)
                         .map(workflow ->
                                 new Accepted(
-                                        workflow,
-                                        ScheduleFields.read(top, workflow, defaults.clock())));
+                                        workflow, ScheduleFields.read(top, workflow, defaults)));
         return problems.isEmpty() && accepted.isPresent()
                 ? accepted.get()
                 : new Refused(SharedKeys.atTop(file, problems));
@@ -236,7 +239,7 @@ public final class WorkflowFile {
                             .map(_ -> ServiceFile.read(fields, defaults));
             JobFile.Accepted file =
                     service.map(one -> new JobFile.Accepted(one.template().job(), Optional.empty()))
-                            .orElseGet(() -> JobDecoder.decode(fields, defaults));
+                            .orElseGet(() -> JobFile.read(fields, defaults));
             if (file.schedule().isPresent()) {
                 fields.wrong("schedule", "expected at the top of the file, found in a step");
             }
@@ -268,8 +271,8 @@ public final class WorkflowFile {
             }
         }
 
-        private static java.util.function.Supplier<JobSpec> named(JobSpec job, String name) {
-            return () -> JobDecoder.renamed(job, name);
+        private static Supplier<JobSpec> named(JobSpec job, String name) {
+            return () -> job.toBuilder().name(name).build();
         }
 
         private static Map<String, Kind> needs(Fields fields) {

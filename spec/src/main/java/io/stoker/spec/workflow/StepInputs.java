@@ -1,4 +1,4 @@
-package io.stoker.spec.jobfile;
+package io.stoker.spec.workflow;
 
 import io.stoker.model.InputRules;
 import io.stoker.model.InputRulesBuilder;

@@ -1,4 +1,4 @@
-package io.stoker.server.api.job;
+package io.stoker.server.api.job.event;
 
 import io.stoker.model.event.ReplacementEvent;
 import io.stoker.model.event.ReplacementEvent.GangResumed;
@@ -13,10 +13,10 @@ import io.stoker.server.api.resource.EventText;
 import java.util.Locale;
 
 /// The events of worker replacement, as sentences and fields.
-final class ReplacementEvents {
+public final class ReplacementEvents {
     private ReplacementEvents() {}
 
-    static EventText describe(String job, ReplacementEvent event) {
+    public static EventText describe(String job, ReplacementEvent event) {
         EventText text =
                 switch (event) {
                     case ReplacementRequested(_, _, Replacement one) ->
