@@ -5,7 +5,7 @@
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 # piece: cards 120s shared cards_one_worker cards_packed_gang cards_step late_worker_example
-# piece: sweep 200s shared sweep_example
+# piece: sweep 120s shared sweep_example
 # piece: protocol 180s shared failover_protocol
 # piece: warm 280s shared failover_warm
 # piece: resume 200s shared failover_resume

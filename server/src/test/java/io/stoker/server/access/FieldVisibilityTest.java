@@ -18,6 +18,7 @@ import io.stoker.model.schedule.CronRule;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.search.SearchProgress;
+import io.stoker.model.search.TrialReport;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
@@ -54,7 +55,10 @@ import org.junit.jupiter.api.Test;
 class FieldVisibilityTest {
     private static final Path FILE = Path.of("src/test/resources/field-visibility.txt");
     private static final String ADMINISTRATORS = "(administrators)";
-    private static final String MARKER = "m4rker";
+
+    /// A number, so that a private metric can hold it too.
+    private static final String MARKER = "7.654321";
+
     private static final JobSpec JOB = JobSpec.named("job");
 
     /// Valid values for the public fields of records that check theirs.
@@ -241,6 +245,9 @@ class FieldVisibilityTest {
             return generic.getRawType() == Optional.class ? Optional.of(first) : List.of(first);
         }
         Class<?> own = (Class<?>) type;
+        if (own == TrialReport.class) {
+            return TrialReport.ofLast(Double.parseDouble(MARKER));
+        }
         if (own == Workload.class) {
             return new Workload.Exec(List.of(MARKER));
         }
