@@ -444,7 +444,7 @@ class TeamBrowserIT {
                 ada,
                 "POST",
                 "workflows",
-                "{name: 'flow', retries: 0, jobs: {prep: {run: 'test $STOKER_ATTEMPT = 2'}, train: {needs: ['prep'], run: 'true'}}}");
+                "{name: 'flow', retries: 0, jobs: {prep: {run: 'test $STOKER_ATTEMPT = 1'}, train: {needs: ['prep'], run: 'true'}}}");
         show(ada, "workflows");
         ada.click("workflows-screen tr:has-text('failed') a.job-chip");
         assertThat(ada.textContent("workflows-screen tr:has-text('skipped')"))

@@ -45,7 +45,7 @@ class SharedKeysTest {
     void aServiceGetsNoTimeLimitAndAJobNoRollout() throws MalformedException {
         List<Workflow.Step> steps =
                 steps(
-                        "{name: w, time: 2h, retries: 1, rollout: {canary: 10}, jobs: {a: {run: x}, chat: {kind: Service, run: x}}}");
+                        "{name: w, time: {limit: 2h}, retries: 1, rollout: {canary: 10}, jobs: {a: {run: x}, chat: {kind: Service, run: x}}}");
         assertThat(steps)
                 .extracting(step -> step.job().time().limitMillis())
                 .containsExactly(7_200_000L, 0L);

@@ -117,6 +117,6 @@ class WorkflowFileTest {
                 .containsExactly("/jobs/a/needs: the dependencies form a cycle: a -> a");
         assertThat(problems("name: n\njobs: {b: {run: x}, a: {run: x, needs: {b: later}}}\n"))
                 .containsExactly(
-                        "/jobs/a/needs: expected one of after, afterany, afterok, afternotok, aftercorr for b, found later");
+                        "/jobs/a/needs: expected one of after, afterany, afterok, afternotok, aftercorr, best for b, found later");
     }
 }
