@@ -42,7 +42,7 @@ public record EarlierFiles(NodeResults results, StartingWorker worker) {
     public void bring() throws IOException {
         PartFolder own = PartFolder.of(results.directories(), worker.order());
         PartFolder.passable(own.notes().resolveSibling(""));
-        try (var _ = results.locks().lock(own.notes());
+        try (PathLocks.Held _ = results.locks().lock(own.notes());
                 FileChannel lock =
                         FileChannel.open(
                                 own.note("lock"),

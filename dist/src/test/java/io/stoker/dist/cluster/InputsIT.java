@@ -196,6 +196,20 @@ class InputsIT {
     }
 
     @Test
+    void closedFilesArriveWithTheirModes() throws IOException {
+        String job =
+                completed(
+                        on("n1"),
+                        "cd $STOKER_OUTPUT_DIR; mkdir d; echo 1 | tee f > d/f; chmod 000 f d");
+
+        assertThat(log(after(job, "n2"), "cd $STOKER_INPUT_DIR; stat -c %a f d"))
+                .isEqualTo("0\n0\n");
+        assertThat(shell().run("cp", job + ":", "got").code()).isZero();
+        assertThat(Files.getPosixFilePermissions(folder.resolve("got/f"))).isEmpty();
+        assertThat(folder.resolve("got/d/f")).hasContent("1");
+    }
+
+    @Test
     void aChangedFileReachesNoReaderAndNoUser() throws IOException {
         String job = completed(on("n1"), "echo good > $STOKER_OUTPUT_DIR/a");
         TestWaits.await().until(() -> shell().run("job", job).out().contains("sealed: 1 file"));

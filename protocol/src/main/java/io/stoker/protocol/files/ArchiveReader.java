@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,6 +35,8 @@ import java.util.function.BiFunction;
 /// Unpacks what an [ArchiveWriter] wrote, and does not trust it: an entry is made only in a folder
 /// that the same stream has named, and links are made last, so nothing is written through one.
 public final class ArchiveReader {
+    private static final int OWNER_READ = 0400;
+
     private static final int MAX_PATH_CHARS = 4_096;
     private static final int MAX_NOTES = 100;
 
@@ -200,9 +203,10 @@ public final class ArchiveReader {
                         ".stoker-" + Long.toHexString(ThreadLocalRandom.current().nextLong()));
         requireNoFolder(place);
         try {
-            content(part, place, mode, size);
+            // Java opens a file to set its time.
+            content(part, place, time.isPresent() ? mode | OWNER_READ : mode, size);
             if (time.isPresent()) {
-                rights.run(() -> Files.setLastModifiedTime(part, time.get()));
+                rights.run(() -> setTime(part, time.get(), mode));
             }
             rights.run(() -> Files.move(part, place, StandardCopyOption.ATOMIC_MOVE));
         } catch (IOException failed) {
@@ -211,6 +215,17 @@ public final class ArchiveReader {
         }
         files++;
         bytes += size;
+    }
+
+    private static Path setTime(Path file, FileTime time, int mode) throws IOException {
+        Files.setLastModifiedTime(file, time);
+        if ((mode & OWNER_READ) == 0 && FileModes.supported(file)) {
+            // The umask has applied to the others.
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+            permissions.remove(PosixFilePermission.OWNER_READ);
+            Files.setPosixFilePermissions(file, permissions);
+        }
+        return file;
     }
 
     private void content(Path part, Path place, int mode, long size) throws IOException {
