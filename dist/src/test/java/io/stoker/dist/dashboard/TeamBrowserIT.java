@@ -454,6 +454,6 @@ class TeamBrowserIT {
         ada.click("workflows-screen button:text-is('Requeue')");
         ada.waitForSelector("workflows-screen td:has-text('2 of 2')");
         ada.click("workflows-screen a:text-is('train')");
-        ada.waitForSelector("job-screen a[href^='#/workflows/w']");
+        assertThat(ada.textContent("job-screen a[href^='#/workflows/']")).startsWith("w");
     }
 }

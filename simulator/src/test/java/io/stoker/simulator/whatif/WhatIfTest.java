@@ -33,6 +33,8 @@ import io.stoker.model.plan.Plan;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.search.SearchRules;
+import io.stoker.model.service.ServiceSpec;
+import io.stoker.model.workflow.Workflow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,6 +132,87 @@ class WhatIfTest {
         Outlook outlook = new WhatIf(outset(Load.NONE), List.of()).asItIs();
 
         assertThat(outlook.measures().get(Measure.QUEUE_EMPTY)).isBetween(100.0, 101.0);
+    }
+
+    @Test
+    void aSkippedStepHoldsUpNothing() {
+        long first =
+                apply(
+                                new Command.SubmitWorkflow(
+                                        now,
+                                        new Workflow(
+                                                "w",
+                                                List.of(
+                                                        new Workflow.Step(
+                                                                JobSpec.named("train"), List.of()),
+                                                        new Workflow.Step(
+                                                                JobSpec.named("alarm"),
+                                                                List.of(
+                                                                        new Workflow.Need(
+                                                                                DependencyRules.Kind
+                                                                                        .AFTERNOTOK,
+                                                                                0,
+                                                                                0,
+                                                                                false))),
+                                                        new Workflow.Step(
+                                                                JobSpec.named("report"),
+                                                                List.of(
+                                                                        new Workflow.Need(
+                                                                                DependencyRules.Kind
+                                                                                        .AFTERANY,
+                                                                                1,
+                                                                                0,
+                                                                                false))))),
+                                        Optional.empty()))
+                        .subject();
+        runMillis.put(first, 100_000L);
+        runMillis.put(first + 2, 10_000L);
+
+        Outlook outlook = new WhatIf(outset(Load.NONE), List.of()).asItIs();
+
+        assertThat(outlook.measures().get(Measure.QUEUE_EMPTY)).isBetween(100.0, 101.0);
+    }
+
+    @Test
+    void aStepBehindARolloutStarts() {
+        ServiceSpec service =
+                ServiceSpec.of(JobSpec.named("chat").withWorker(WorkerRequest.gpus(0)));
+        long first =
+                apply(
+                                new Command.SubmitWorkflow(
+                                        now,
+                                        new Workflow(
+                                                "w",
+                                                List.of(
+                                                        new Workflow.Step(
+                                                                JobSpec.named("train"), List.of()),
+                                                        new Workflow.Step(
+                                                                service.template().job(),
+                                                                List.of(
+                                                                        new Workflow.Need(
+                                                                                DependencyRules.Kind
+                                                                                        .AFTEROK,
+                                                                                0,
+                                                                                0,
+                                                                                false)),
+                                                                Optional.of(service)),
+                                                        new Workflow.Step(
+                                                                JobSpec.named("test"),
+                                                                List.of(
+                                                                        new Workflow.Need(
+                                                                                DependencyRules.Kind
+                                                                                        .AFTEROK,
+                                                                                1,
+                                                                                0,
+                                                                                false))))),
+                                        Optional.empty()))
+                        .subject();
+        runMillis.put(first, 100_000L);
+        runMillis.put(first + 2, 10_000L);
+
+        Outlook outlook = new WhatIf(outset(Load.NONE), List.of()).asItIs();
+
+        assertThat(outlook.measures().get(Measure.QUEUE_EMPTY)).isBetween(100.0, 130.0);
     }
 
     /// 100 s and 10 s on one GPU: in turn they wait 0 and 100 s, the short one first 10 and 0 s.
