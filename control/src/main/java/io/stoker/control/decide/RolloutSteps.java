@@ -74,6 +74,10 @@ record RolloutSteps(WorkflowProgress progress, WorkflowRun run, int place, Job j
 
     private void begin(ServiceSpec service) {
         ClusterState state = progress.state();
+        if (state.workflows().assumesRollouts()) {
+            progress.end(job, JobState.COMPLETED, Cause.SUCCESS, "");
+            return;
+        }
         var named = new ArrayList<>(InputRules.of(job.spec()).named());
         Optional<Rejection> refusal = refuses(state, withInputs(service, named));
         for (InputRules.Keyed input : InputRules.of(job.spec()).keyed()) {

@@ -37,6 +37,7 @@ public final class StateRestorer {
         fork.generator = GeneratorSpec.OFF;
         fork.schedules.clear();
         fork.services.clear();
+        fork.workflows.assumesRollouts = true;
         fork.pools.clear();
         fork.decommissions.clear();
         return fork;

@@ -14,6 +14,9 @@ public final class WorkflowTable extends ResourceTable<Long, WorkflowRun> {
     /// The jobs of the steps that are rolling out a service.
     private final TreeSet<Long> rollingOut = new TreeSet<>();
 
+    /// Set in a copy that looks ahead, which runs no services.
+    boolean assumesRollouts;
+
     WorkflowTable() {
         super(WorkflowRun.class, WorkflowRun.KIND);
     }
@@ -55,5 +58,10 @@ public final class WorkflowTable extends ResourceTable<Long, WorkflowRun> {
 
     public SortedSet<Long> rollingOut() {
         return Collections.unmodifiableSortedSet(rollingOut);
+    }
+
+    /// {@return whether a rollout counts as complete as soon as it may begin}
+    public boolean assumesRollouts() {
+        return assumesRollouts;
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.control.forecast.ForecastRun;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.event.Event;
 import io.stoker.model.feature.PodJob;
 import io.stoker.model.image.JobImage;
@@ -56,7 +57,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
         this.whenEnded = whenPlaced;
         image.jobs().stream()
                 .filter(job -> !job.state().terminal() && job.heldBy().isEmpty())
-                .filter(job -> !PodJob.waits(job.spec()))
+                .filter(job -> !PodJob.waits(job.spec()) && !ReplicaTemplate.isRollout(job.spec()))
                 .forEach(this::found);
     }
 
@@ -121,7 +122,9 @@ final class OutlookMeter implements ForecastRun.Watcher {
         Long deadline = deadlines.remove(event.jobId());
         boolean late = event.state() == JobState.DEADLINE_MISSED;
         deadlinesMissed += deadline != null && (late || at > deadline) ? 1 : 0;
-        if (arrayOf.get(event.jobId()) == null && begun.contains(event.jobId())) {
+        // Only a workflow cancels a job here, by skipping it.
+        if (arrayOf.get(event.jobId()) == null
+                && (begun.contains(event.jobId()) || event.state() == JobState.CANCELLED)) {
             waiting.remove(event.jobId());
         }
         lastEndAt = at;
