@@ -9,6 +9,7 @@ import io.stoker.cli.verb.access.UserVerb;
 import io.stoker.cli.verb.array.TasksVerb;
 import io.stoker.cli.verb.attach.ExecVerb;
 import io.stoker.cli.verb.attach.PortForwardVerb;
+import io.stoker.cli.verb.attach.StacksVerb;
 import io.stoker.cli.verb.batch.BatchVerb;
 import io.stoker.cli.verb.cluster.ClustersVerb;
 import io.stoker.cli.verb.cluster.ControllersVerb;
@@ -103,6 +104,7 @@ public final class Verbs {
                 new SubmitVerb(),
                 new RunVerb(),
                 new ExecVerb(),
+                new StacksVerb(),
                 new SshVerb(),
                 new PortForwardVerb(),
                 new CpVerb(),

@@ -130,6 +130,11 @@ public final class WorkerAccess {
                 .orElse(List.of());
     }
 
+    public List<PythonStacks.Stack> stacks(WorkerKey key) throws IOException {
+        return PythonStacks.of(
+                workers.apply(key).orElseThrow(() -> new IOException("the worker does not run")));
+    }
+
     /// Sends a signal to some of a worker's processes, which may outlast it.
     public void signal(WorkerKey key, Collection<ProcessStat> processes, int signal) {
         launcher.node().devices().mps().beforeSignal(launcher.directory(key), processes, signal);

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.process.PythonStacks;
 import io.stoker.agent.process.WorkerAccess;
 import io.stoker.agent.result.ResultDesk;
 import io.stoker.agent.use.GpuMeters;
@@ -78,6 +79,13 @@ public final class TunnelDesk implements AutoCloseable {
         try {
             switch (request.getKind()) {
                 case "exec" -> new ExecSession(workers, key, frames, used).run();
+                case "stacks" -> {
+                    for (PythonStacks.Stack one : workers.stacks(key)) {
+                        frames.write(
+                                Frames.Type.DATA, one.rank(), Long.toString(one.pid()), one.text());
+                    }
+                    frames.write(Frames.Type.EXIT);
+                }
                 case "stdin" -> workers.pipes().receiveInput(key, frames, used);
                 case "stdout" -> workers.pipes().sendOutput(key, frames);
                 case "files" -> workers.outputs().send(key, request.getArgument(), frames);

@@ -40,6 +40,8 @@ public final class Forecast {
     private final long now;
     private final long mostSteps;
 
+    private Map<Long, Long> leftMillis = Map.of();
+
     private Forecast(StateImage image, long now, long mostSteps) {
         this.image = image;
         this.history = RunTimeHistory.of(image.jobs());
@@ -53,6 +55,12 @@ public final class Forecast {
     /// @param mostSteps inputs of the brain that one question may cost
     public static Forecast over(StateImage image, long now, long mostSteps) {
         return new Forecast(image, now, mostSteps);
+    }
+
+    /// @param left how long running jobs still need, by their own progress
+    public Forecast withProgress(Map<Long, Long> left) {
+        leftMillis = left;
+        return this;
     }
 
     /// {@return when the jobs that wait now will start, by job}
@@ -134,7 +142,9 @@ public final class Forecast {
         ClusterState fork = StateRestorer.lookAhead(image);
         long forkSteps = (fork.jobCount() + fork.nodes().size()) / COPIES_PER_STEP;
         long seed = image.appliedIndex() * 64 + number;
-        ForecastRun run = new ForecastRun(fork, new RunTimeDraws(history, seed), now);
+        var runTimes = new RunTimeDraws(history, seed);
+        runTimes.knowRest(leftMillis);
+        ForecastRun run = new ForecastRun(fork, runTimes, now);
         more.ifPresent(run::submit);
         boolean whole = run.run(wanted, Math.max(1, stepsLeft - forkSteps));
         return new Sample(run, forkSteps + run.steps(), whole);

@@ -2,6 +2,8 @@ package io.stoker.control.forecast;
 
 /// What the run time of a job in a forecast is drawn from, the most telling first.
 public enum RunTimeBasis {
+    /// The pace at which a running job reports its steps.
+    PROGRESS("the reported progress"),
     /// Ended jobs of the same user, queue and name: the share of the declared time that they used,
     /// or their run times where nothing is declared.
     NAME_HISTORY("ended jobs of the same user, queue and name"),

@@ -17,6 +17,8 @@ public final class RunTimeDraws {
     private final Map<Long, Long> runMillis = new LinkedHashMap<>();
     private final Map<Long, RunTimeBasis> bases = new LinkedHashMap<>();
 
+    private Map<Long, Long> leftMillis = Map.of();
+
     public RunTimeDraws(RunTimeHistory history, long seed) {
         this.history = history;
         this.seed = seed;
@@ -25,6 +27,11 @@ public final class RunTimeDraws {
     /// Sets how long a job runs in all, instead of drawing it.
     public void know(long jobId, long millis) {
         runMillis.put(jobId, millis);
+    }
+
+    /// Sets how long running jobs still need, instead of drawing it.
+    void knowRest(Map<Long, Long> millisByJob) {
+        leftMillis = millisByJob;
     }
 
     /// Draws for a job that has run for some time already: it runs longer than that.
@@ -53,7 +60,11 @@ public final class RunTimeDraws {
     /// @param workedMillis how much of that is behind it: the result is more
     public long runMillis(long jobId, JobSpec spec, long workedMillis) {
         Long told = runMillis.get(jobId);
-        if (told == null) {
+        if (told == null && leftMillis.get(jobId) instanceof Long left) {
+            bases.put(jobId, RunTimeBasis.PROGRESS);
+            told = workedMillis + left;
+            runMillis.put(jobId, told);
+        } else if (told == null) {
             Draws draws = Draws.stream((seed << 24) + jobId, "forecast");
             RunTimeHistory.Drawn drawn = history.draw(spec, workedMillis, draws);
             bases.put(jobId, drawn.basis());

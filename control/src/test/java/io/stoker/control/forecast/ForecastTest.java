@@ -12,6 +12,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.reservation.ReservationSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -49,6 +50,22 @@ class ForecastTest {
                 .isEqualTo(
                         "40 simulations; run times: 1 job from ended jobs of the same user, queue and name;"
                                 + " later jobs and failures are not included");
+    }
+
+    @Test
+    void aRunningJobsOwnProgressWinsOverItsHistory() {
+        theatre.joinReal("n1", 1, 0);
+        runFor(train(HOUR), 10_000);
+        long runs = theatre.submit(train(HOUR));
+        theatre.startAll(runs);
+        long waits = theatre.submit(train(HOUR));
+        theatre.pass(9_000);
+
+        StartEstimate estimate =
+                forecast().withProgress(Map.of(runs, 540_000L)).waiting(waits).orElseThrow();
+
+        assertThat(estimate.p50At()).isEqualTo(OptionalLong.of(theatre.now + 540_000));
+        assertThat(estimate.basis()).containsEntry(RunTimeBasis.PROGRESS, 1);
     }
 
     @ParameterizedTest

@@ -1,10 +1,10 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.forecast.Forecast;
 import io.stoker.model.JobState;
 import io.stoker.model.edge.Periodic;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.StateImage;
+import io.stoker.server.view.JobEnd;
 import io.stoker.server.view.ViewStore;
 import io.stoker.server.view.Views;
 import java.util.Collection;
@@ -96,7 +96,7 @@ public final class StartForecasts implements AutoCloseable {
         }
         try {
             StateImage image = shell.image().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            views.estimated(Forecast.over(image, shell.now(), STEPS).waiting());
+            views.estimated(JobEnd.forecast(image, views, shell.now(), STEPS).waiting());
             seenIndex = image.appliedIndex();
             madeAt = shell.now();
         } catch (ExecutionException | TimeoutException busy) {

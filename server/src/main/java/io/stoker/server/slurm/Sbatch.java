@@ -21,6 +21,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import io.stoker.server.view.JobEnd;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.sbatch.Misuse;
@@ -240,7 +241,11 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
             long startAt =
                     nodes.isEmpty()
                             ? StartEstimate.notBefore(
-                                    Forecast.over(image, now, Forecast.DEFAULT_STEPS)
+                                    JobEnd.forecast(
+                                                    image,
+                                                    controller.views(),
+                                                    now,
+                                                    Forecast.DEFAULT_STEPS)
                                             .submitted(spec)
                                             .p50At(),
                                     now)

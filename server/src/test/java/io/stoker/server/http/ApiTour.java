@@ -83,6 +83,7 @@ final class ApiTour {
                 GET /api/v1/usage?zone=Mars
                 GET /api/v1/jobs/1/attempts
                 GET /api/v1/jobs/1/exec
+                GET /api/v1/jobs/1/stacks
                 GET /api/v1/jobs/1/stdin
                 GET /api/v1/jobs/1/stdout
                 GET /api/v1/jobs/1/files

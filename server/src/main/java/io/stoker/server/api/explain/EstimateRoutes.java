@@ -36,6 +36,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
+import io.stoker.server.view.JobEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +103,7 @@ public final class EstimateRoutes implements ResourceApi {
             return known;
         }
         StateImage image = Asking.await(controller.image());
-        return Forecast.over(image, controller.now(), Forecast.DEFAULT_STEPS)
+        return JobEnd.forecast(image, controller.views(), controller.now(), Forecast.DEFAULT_STEPS)
                 .waiting(jobId)
                 .map(controller.views()::calibrated);
     }
@@ -181,7 +182,11 @@ public final class EstimateRoutes implements ResourceApi {
                                 controller
                                         .views()
                                         .calibrated(
-                                                Forecast.over(image, now, Forecast.DEFAULT_STEPS)
+                                                JobEnd.forecast(
+                                                                image,
+                                                                controller.views(),
+                                                                now,
+                                                                Forecast.DEFAULT_STEPS)
                                                         .submitted(spec)),
                                 now);
         List<Estimate.WorkerPlace> place = new ArrayList<>();

@@ -35,6 +35,7 @@ import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.result.ResultShape;
 import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.JobEnd;
 import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;

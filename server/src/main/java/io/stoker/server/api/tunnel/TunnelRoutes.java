@@ -89,6 +89,7 @@ public final class TunnelRoutes implements ResourceApi {
     private List<Route> tunnels() {
         return List.of(
                 route("exec", "runs a command in a worker"),
+                route("stacks", "reads the stacks of a worker's Python processes"),
                 route(STDIN, "writes the standard input of a job that waits for it")
                         .query(
                                 "attempt",
@@ -174,7 +175,7 @@ public final class TunnelRoutes implements ResourceApi {
                                                                 ? "it is an array; name one of its tasks"
                                                                 : files
                                                                         ? "it has not run, so it has no files"
-                                                                        : "exec, attach and port-forward need a running job"))));
+                                                                        : "exec, attach, stacks and port-forward need a running job"))));
         Allocation worker = worker(query, Ranks.of(job, attempt), files);
         String argument =
                 files

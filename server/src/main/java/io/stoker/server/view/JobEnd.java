@@ -1,12 +1,14 @@
-package io.stoker.server.api.job;
+package io.stoker.server.view;
 
+import io.stoker.control.forecast.Forecast;
+import io.stoker.model.JobState;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
-import io.stoker.server.view.JobProgress;
-import io.stoker.server.view.Views;
+import io.stoker.model.image.StateImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// When a running job ends, by its time limit and by its steps. 0 stands for unknown.
 public final class JobEnd {
@@ -59,5 +61,17 @@ public final class JobEnd {
 
     private static long startedAt(JobImage job) {
         return job.liveAttempt().map(AttemptImage::startedAt).orElse(0L);
+    }
+
+    /// {@return a forecast in which running jobs end when their pages say so}
+    public static Forecast forecast(StateImage image, Views views, long now, long maxSteps) {
+        var leftMillis = new TreeMap<Long, Long>();
+        for (JobImage job : image.jobs()) {
+            long at = job.state() == JobState.RUNNING ? lastStepAt(job, views, now) : 0;
+            if (at > now) {
+                leftMillis.put(job.id(), at - now);
+            }
+        }
+        return Forecast.over(image, now, maxSteps).withProgress(leftMillis);
     }
 }

@@ -1,4 +1,4 @@
-package io.stoker.server.api.job;
+package io.stoker.server.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
