@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -132,8 +133,14 @@ class StalledInputsIT {
     @Test
     void aNodeThatAcceptsAndNeverAnswers() throws Exception {
         String producer = produce("echo weights > model");
-        Path manifest =
-                folder.resolve("n1/agent/outputs/%s.meta/job.1.1.manifest".formatted(producer));
+        Path manifest;
+        try (Stream<Path> notes =
+                Files.list(folder.resolve("n1/agent/outputs/%s.meta".formatted(producer)))) {
+            manifest =
+                    notes.filter(one -> one.toString().endsWith(".manifest"))
+                            .findAny()
+                            .orElseThrow();
+        }
         Path aside = Files.move(manifest, folder.resolve("manifest"));
         Descriptor.createPipe(manifest);
 
