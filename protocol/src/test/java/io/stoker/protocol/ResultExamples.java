@@ -84,6 +84,10 @@ final class ResultExamples {
         all.put(
                 "DropPlace",
                 new ResultCommand.DropPlace(at, 17, PART, new Place(1, "nfs"), "full"));
+        addNamedCommands(at, all);
+    }
+
+    private static void addNamedCommands(long at, Map<String, Command> all) {
         var name = new VersionName("ada", "llm", 2);
         var from =
                 new Provenance(

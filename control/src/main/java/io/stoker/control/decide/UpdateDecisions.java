@@ -186,11 +186,7 @@ final class UpdateDecisions {
                         .boxed()
                         .flatMap(id -> Stream.ofNullable(state.jobs().get(id)))
                         .filter(one -> one.tasks() == null && one.state().terminal())
-                        .filter(one ->
-                                !c.failedOnly()
-                                        || one == job
-                                        || one.state() != JobState.COMPLETED
-                                                && one.cancelSource() != CancelSource.SEARCH)
+                        .filter(one -> !c.failedOnly() || one == job || hasFailed(one))
                         .toList();
         if (ended.isEmpty() && c.failedOnly() && job.state().terminal()) {
             return Decision.refused(
@@ -207,10 +203,7 @@ final class UpdateDecisions {
                 ended.stream()
                         .flatMap(one -> refusesRerun(state, job, one).stream())
                         .findFirst()
-                        .or(() ->
-                                c.held()
-                                        ? Optional.empty()
-                                        : WorkflowReruns.refusesSkipped(state, job))
+                        .or(() -> WorkflowReruns.refusesSkipped(state, job).filter(_ -> !c.held()))
                         .or(() -> JobAdmission.refusesAgain(state, ended.getFirst().spec()))
                         .or(() -> QueueChecks.tooManyWaiting(state, job.spec(), ended.size()));
         var events = new ArrayList<Event>();
@@ -226,6 +219,11 @@ final class UpdateDecisions {
             }
         }
         return refusal.map(Decision::refused).orElseGet(() -> Decision.done(events, job.id()));
+    }
+
+    /// A trial that a search has stopped has not failed.
+    static boolean hasFailed(Job task) {
+        return task.state() != JobState.COMPLETED && task.cancelSource() != CancelSource.SEARCH;
     }
 
     private static boolean takesHold(ClusterState state, Job job, String by) {

@@ -13,7 +13,6 @@ import io.stoker.model.command.Rejection;
 import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.WorkflowEvent;
-import io.stoker.model.reason.CancelSource;
 import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.model.workflow.WorkflowRun.Outcome;
 import io.stoker.model.workflow.WorkflowRun.Step;
@@ -135,11 +134,7 @@ final class WorkflowReruns {
                 Stream.concat(
                                 Stream.of(job),
                                 tasks(state, job)
-                                        .filter(task ->
-                                                whole
-                                                        || task.state() != JobState.COMPLETED
-                                                                && task.cancelSource()
-                                                                        != CancelSource.SEARCH))
+                                        .filter(task -> whole || UpdateDecisions.hasFailed(task)))
                         .toList()) {
             events.addAll(UpdateDecisions.reopened(state, one, by));
             // A task that ended while it waited has missed what happened to its array's conditions.

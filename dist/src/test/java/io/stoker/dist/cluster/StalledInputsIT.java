@@ -35,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
 class StalledInputsIT {
-    private static final int TURNS = 32;
+    /// Those of a leader with the 512 MiB of a [LiveProcess].
+    private static final int TURNS = 5;
+
     private static final Duration GIVE_UP_TIME = Duration.ofSeconds(40);
 
     @TempDir private Path folder;
@@ -44,10 +46,9 @@ class StalledInputsIT {
 
     @BeforeEach
     void start() throws Exception {
-        // Each transfer from the store holds an object of 16 MiB.
+
         controller =
                 LiveProcess.start(
-                        List.of("_JAVA_OPTIONS=-Xmx1500m"),
                         "controller",
                         folder,
                         "--data-dir",

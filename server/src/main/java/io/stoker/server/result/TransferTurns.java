@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// store. One that has not got on for some seconds no longer counts, so a stalled node delays
 /// nobody else.
 final class TransferTurns {
-    private static final int MAX_MOVING = 32;
+    /// A sixth of the heap at most, for a leader that also holds the state.
+    private static final long MAX_MOVING =
+            Math.clamp(Runtime.getRuntime().maxMemory() / (96L << 20), 4, 32);
+
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long POLL_MILLIS = 100;
 

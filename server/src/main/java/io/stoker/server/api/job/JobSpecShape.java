@@ -55,7 +55,10 @@ public final class JobSpecShape {
     private JobSpecShape() {}
 
     public static JobSpecification of(JobSpec spec) {
-        WorkerRequest worker = spec.worker();
+        return of(spec, spec.worker());
+    }
+
+    private static JobSpecification of(JobSpec spec, WorkerRequest worker) {
         return new JobSpecification(
                 Json.lower(spec.kind()),
                 Json.lower(spec.realm()),
