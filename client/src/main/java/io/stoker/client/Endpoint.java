@@ -2,6 +2,8 @@ package io.stoker.client;
 
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.spec.document.Format;
+import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.JsonWriter;
 import java.util.function.Consumer;
 
@@ -51,6 +53,17 @@ record Endpoint(ServerClient server, String path) {
         } catch (ClientException refused) {
             throw refused.withoutPositions();
         }
+    }
+
+    /// Sends a file as it was written, so that a refusal names its lines.
+    <T> Reply<T> post(String file, Class<T> type) {
+        return Reply.of(
+                server.call(
+                        "POST",
+                        path,
+                        Trees.formatOf(file) == Format.JSON ? JSON : "application/yaml",
+                        file),
+                type);
     }
 
     <T> Reply<T> delete(Class<T> type) {

@@ -17,6 +17,8 @@ import io.stoker.api.health.RackHealth;
 import io.stoker.api.history.UsageReport;
 import io.stoker.api.node.FreeGpus;
 import io.stoker.api.node.Gpu;
+import io.stoker.api.policy.Lab;
+import io.stoker.api.policy.LabChanges;
 import io.stoker.api.policy.Policy;
 import io.stoker.api.pool.AutoscalerStatus;
 import io.stoker.api.service.TokenUsage;
@@ -221,6 +223,15 @@ public record StokerClient(ServerClient connection) {
     /// Changes policies by name, so that it also reaches those of a newer server.
     public Reply<Policy> changePolicy(Map<String, ?> changes) {
         return api("policies").send("PUT", changes, Policy.class);
+    }
+
+    public Reply<Lab> lab() {
+        return api("lab").get(Lab.class);
+    }
+
+    /// @param file YAML or JSON
+    public Reply<LabChanges> applyLab(String file, Query query) {
+        return api("lab").with(query).post(file, LabChanges.class);
     }
 
     public Reply<Simulation> simulation() {

@@ -34,6 +34,7 @@ import io.stoker.control.size.RightSizeLoop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.watch.GangWatch;
 import io.stoker.control.watch.OverrunLoop;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.RecoveryCommand.RecoverJob;
@@ -307,11 +308,9 @@ public final class Brain {
         if (leading && r.command() instanceof ChangeSettings change) {
             request(change, r.requestId());
         } else if (leading) {
-            Command command =
-                    r.command() instanceof Command.CreateReservation c
-                            ? reservations.proposing(c, state())
-                            : r.command();
-            out.emit(new Effect.Propose(command, r.requestId()));
+            out.emit(
+                    new Effect.Propose(
+                            reservations.proposing(r.command(), state()), r.requestId()));
         } else if (r.requestId() != 0) {
             out.emit(new Effect.Answer(r.requestId(), new Outcome.NotLeader()));
         }
@@ -336,7 +335,8 @@ public final class Brain {
             switch (c.command()) {
                 case Command.CommitPlan _, RecoverJob _, ReplaceWorkers _ ->
                         scheduling.planCommitted(now, decision, state(), out);
-                case Command.CreateReservation r -> reservations.committed(r);
+                case Command.CreateReservation _, ApplySettings _ ->
+                        reservations.committed(c.command());
                 case Command.UndrainNode u -> {
                     // Avoidance is soft state, so the decision may have found nothing to do.
                     if (failing.undrained(u)) {

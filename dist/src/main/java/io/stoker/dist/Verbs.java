@@ -48,6 +48,8 @@ import io.stoker.cli.verb.job.SubmitVerb;
 import io.stoker.cli.verb.job.UpdateVerb;
 import io.stoker.cli.verb.job.WaitVerb;
 import io.stoker.cli.verb.job.WhyVerb;
+import io.stoker.cli.verb.lab.ApplyVerb;
+import io.stoker.cli.verb.lab.ExportVerb;
 import io.stoker.cli.verb.service.ServiceVerb;
 import io.stoker.cli.verb.ssh.SshVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
@@ -154,6 +156,8 @@ public final class Verbs {
                 UserVerb.verb(),
                 ReservationVerb.verb(),
                 new PolicyVerb(),
+                new ExportVerb(),
+                new ApplyVerb(),
                 new UsageVerb(),
                 PriceVerb.listVerb(),
                 PriceVerb.verb(),

@@ -3,6 +3,7 @@ package io.stoker.protocol;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
@@ -254,6 +255,11 @@ public final class CommandCodec {
             case Command.EndHungAttempt c -> record.setEndHungAttempt(FailureCodec.encode(c));
             case Command.ReportStraggler c -> record.setReportStraggler(FailureCodec.encode(c));
             case Command.NodeCommand c -> NodeCommandCodec.encode(c, record);
+            case ApplySettings c ->
+                    record.setApplySettings(
+                            CommandRecord.ApplySettings.newBuilder()
+                                    .addAllParts(
+                                            c.parts().stream().map(CommandCodec::record).toList()));
             case ChangeSettings c -> record.setChangeSettings(SettingsCodec.encode(c));
             case Command.PutQueue c ->
                     record.setPutQueue(
@@ -400,6 +406,7 @@ public final class CommandCodec {
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
+                case APPLY_SETTINGS -> applySettings(record, jobs);
                 case REPORT_TRIAL -> SearchCodec.decode(record.getAt(), record.getReportTrial());
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
                 case NAMED_RESULT ->
@@ -498,6 +505,15 @@ public final class CommandCodec {
                     new Command.CommitPlan(at, PlanCodec.decode(record.getCommitPlan().getPlan()));
             default -> throw WordsCodec.unknown("command", record.getCommandCase());
         };
+    }
+
+    private static Command applySettings(CommandRecord record, JobSeries jobs)
+            throws MalformedException {
+        var parts = new ArrayList<Command>();
+        for (CommandRecord part : record.getApplySettings().getPartsList()) {
+            parts.add(command(part, jobs));
+        }
+        return new ApplySettings(record.getAt(), parts);
     }
 
     private static Command settingCommand(CommandRecord record) throws MalformedException {

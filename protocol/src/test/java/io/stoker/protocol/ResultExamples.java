@@ -8,6 +8,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.ResultRules;
 import io.stoker.model.VersionName;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.ReportTrial;
@@ -76,6 +77,13 @@ final class ResultExamples {
                                 .search(Optional.of(new SearchRules("accuracy", true, true, 9, 7)))
                                 .build(),
                         Optional.empty()));
+        all.put(
+                "ApplySettings",
+                new ApplySettings(
+                        at,
+                        List.of(
+                                new Command.DeleteReservation(at, "demo", "ada"),
+                                new Command.DeleteQueue(at, "nlp", "ada"))));
         all.put("ReportFiles", new ResultCommand.ReportFiles(at, 17, 5, 1, List.of(PART)));
         all.put(
                 "SealParts",

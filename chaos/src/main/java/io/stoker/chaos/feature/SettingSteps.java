@@ -3,13 +3,17 @@ package io.stoker.chaos.feature;
 import io.stoker.chaos.Violation;
 import io.stoker.chaos.script.Step;
 import io.stoker.control.Outcome;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.ChangeSettings;
+import io.stoker.model.command.Command;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.policy.PolicySettings;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.pool.PoolSettings;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.setting.SettingTable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -62,11 +66,23 @@ record SettingSteps(Client client, Step step) {
             throw new Violation(
                     "settings-not-merged: %s made %s of %s".formatted(values, after, before.get()));
         }
-        client.after(step.number(3), () -> send(undo));
+        client.after(step.number(3), () -> client.send(at -> inBatch(change(at, undo))));
     }
 
     private Outcome send(Map<String, String> values) {
-        var kind = ChangeSettings.Kind.valueOf(step.word(1));
-        return client.send(at -> new ChangeSettings(at, kind, step.word(2), values, Client.BY));
+        return client.send(at -> change(at, values));
+    }
+
+    private ChangeSettings change(long at, Map<String, String> values) {
+        return new ChangeSettings(
+                at, ChangeSettings.Kind.valueOf(step.word(1)), step.word(2), values, Client.BY);
+    }
+
+    /// As `stoker apply` sends it.
+    private Command inBatch(ChangeSettings change) {
+        return change.kind() != ChangeSettings.Kind.POOL
+                        && client.state().has(ClusterFeature.APPLIED_SETTINGS)
+                ? new ApplySettings(change.at(), List.of(change))
+                : change;
     }
 }

@@ -6,6 +6,9 @@ import io.stoker.control.node.StartRefusals;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.settings.MergedSettings;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Evolver;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
@@ -30,6 +33,7 @@ import io.stoker.model.identity.Timeline;
 import io.stoker.model.policy.PolicySpec;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -98,6 +102,7 @@ public final class Decider {
                         case MergedSettings.Whole(Command whole) -> decide(state, whole);
                         case MergedSettings.Refused(Rejection why) -> Decision.refused(why);
                     };
+            case ApplySettings c -> allOrNone(state, c);
             case Command.PutQueue c -> QueueDecisions.put(state, c);
             case Command.DeleteQueue c -> QueueDecisions.delete(state, c);
             case Command.PutSchedule c -> ScheduleDecisions.put(state, c);
@@ -140,6 +145,37 @@ public final class Decider {
             case Command.SetGenerator c ->
                     Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));
         };
+    }
+
+    /// Decides on a copy of the state, so that a refused part leaves no trace.
+    private static Decision allOrNone(ClusterState state, ApplySettings batch) {
+        ClusterState copy = StateRestorer.restore(state.image());
+        var events = new ArrayList<Event>();
+        for (Command part : batch.parts()) {
+            Decision decision = decide(copy, part);
+            if (decision.rejection().orElse(null) instanceof Rejection why
+                    && !(why instanceof Rejection.NothingToDo)) {
+                return Decision.refused(named(part, why));
+            }
+            decision.events().forEach(event -> Evolver.evolve(copy, state.lastAt(), event));
+            events.addAll(decision.events());
+        }
+        return Decision.done(events, 0);
+    }
+
+    /// A request about one resource needs no name in its refusal; a file does.
+    private static Rejection named(Command part, Rejection why) {
+        String name =
+                switch (part) {
+                    case ChangeSettings c ->
+                            c.kind() == ChangeSettings.Kind.POLICY ? "policy" : "queue " + c.name();
+                    case Command.CreateReservation c -> "reservation " + c.reservation().name();
+                    case PoolCommand.PutPool c -> "pool " + c.name();
+                    default -> "";
+                };
+        return name.isEmpty()
+                ? why
+                : new Rejection.InvalidSetting(name + ": " + why.message(), false);
     }
 
     private static Decision register(ClusterState state, Command.RegisterNode c) {

@@ -2,6 +2,7 @@ package io.stoker.control.loop;
 
 import io.stoker.control.decide.ReservedNodes;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.event.Event;
 import io.stoker.model.reservation.ReservationImage;
@@ -68,14 +69,25 @@ public final class ReservationLoop implements Loop {
     }
 
     /// {@return the request with the reservations that its later times overlap}
-    public Command proposing(Command.CreateReservation c, ClusterState state) {
+    public Command proposing(Command command, ClusterState state) {
+        if (command instanceof ApplySettings all) {
+            return new ApplySettings(
+                    all.at(), all.parts().stream().map(part -> proposing(part, state)).toList());
+        }
+        if (!(command instanceof Command.CreateReservation c)) {
+            return command;
+        }
         List<String> meets = meets(Occurrences.all(c.reservation(), c.firstAt()), state);
         creating.add(c);
         return new Command.CreateReservation(c.at(), c.reservation(), c.firstAt(), c.by(), meets);
     }
 
-    public void committed(Command.CreateReservation c) {
-        creating.removeIf(one -> one.reservation().equals(c.reservation()));
+    public void committed(Command command) {
+        for (Command part : ApplySettings.partsOf(command)) {
+            if (part instanceof Command.CreateReservation c) {
+                creating.removeIf(one -> one.reservation().equals(c.reservation()));
+            }
+        }
     }
 
     private List<String> meets(Occurrences own, ClusterState state) {

@@ -3,6 +3,7 @@ package io.stoker.control.rank;
 import io.stoker.control.decide.ArrayDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.PodCommand;
@@ -71,7 +72,7 @@ public final class RankChanges {
             case Command.UpdateJob c -> c.jobId();
             case Command.AmendJob c -> c.update().jobId();
             case PodCommand.ReshapeJob c -> c.jobId();
-            case Command.QueueCommand _, Command.SetPolicy _ -> ALL_JOBS;
+            case Command.QueueCommand _, Command.SetPolicy _, ApplySettings _ -> ALL_JOBS;
             case ChangeSettings c
                     when c.kind() == ChangeSettings.Kind.QUEUE
                             || c.kind() == ChangeSettings.Kind.POLICY ->

@@ -73,12 +73,9 @@ public sealed interface MergedSettings {
         PoolSpec wanted =
                 PoolSettings.merge(
                         pool == null ? PoolSettings.initial(c.name()) : pool.spec(), c.values());
-        if (wanted.shape().isEmpty()
-                && PoolSettings.SHAPE.stream().anyMatch(c.values()::containsKey)) {
+        if (PoolSettings.lacksGpus(wanted, c.values())) {
             return new Refused(
-                    new Rejection.InvalidSetting(
-                            "gpus: a node's shape needs its number of GPUs; give 0 for none",
-                            true));
+                    new Rejection.InvalidSetting("gpus: " + PoolSettings.GPUS_NEEDED, true));
         }
         return new Whole(new PoolCommand.PutPool(c.at(), wanted, c.create(), c.by()));
     }

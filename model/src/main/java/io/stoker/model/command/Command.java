@@ -76,6 +76,7 @@ public sealed interface Command
                 PodCommand,
                 PoolCommand,
                 ServiceCommand,
+                ApplySettings,
                 ChangeSettings {
 
     /// {@return when the leader accepted it, epoch milliseconds}

@@ -21,6 +21,12 @@ public final class PoolSettings {
     /// The keys that describe a node.
     public static final List<String> SHAPE = List.of("gpus", "gpuType", "cpus", "memory");
 
+    /// What a new pool must name.
+    public static final List<String> REQUIRED = List.of("max", "resume", "suspend");
+
+    public static final String GPUS_NEEDED =
+            "a node's shape needs its number of GPUs; give 0 for none";
+
     public static final String DISKS_SURVIVE = "disksSurvive";
 
     public static final SettingTable<PoolSpec> TABLE = table();
@@ -60,6 +66,11 @@ public final class PoolSettings {
     public static PoolSpec merge(PoolSpec known, Map<String, String> values) {
         PoolSpec shaped = PoolSpecBuilder.builder(known).shape(Optional.of(shape(known))).build();
         return TABLE.with(values.containsKey("gpus") ? shaped : known, values);
+    }
+
+    /// {@return whether [#merge] has left out a part of a shape, for want of `gpus`}
+    public static boolean lacksGpus(PoolSpec merged, Map<String, String> values) {
+        return merged.shape().isEmpty() && SHAPE.stream().anyMatch(values::containsKey);
     }
 
     /// {@return what a change needs} An older release refuses a key that it does not know.

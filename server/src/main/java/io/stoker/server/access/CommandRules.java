@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import io.stoker.model.JobSpec;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.access.AccessToken;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.CarriedJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
@@ -90,6 +91,7 @@ final class CommandRules {
             case ServiceCommand c -> service(who, c);
             case PoolCommand.PutPool _, PoolCommand.DeletePool _ -> pool(who);
             case ChangeSettings c -> settings(who, c);
+            case ApplySettings c -> c.parts().forEach(part -> check(who, part));
             case Command.CreateToken c -> token(who, c.token());
             case Command.ChangeKey c -> key(who, c.id());
             case Command.RevokeToken c -> {

@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.access.User;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.CarriedJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
@@ -60,6 +61,7 @@ public final class UserGroups {
     /// Reads the Unix groups of the users whom a command concerns.
     void refreshFor(Command command) {
         switch (command) {
+            case ApplySettings c -> c.parts().forEach(this::refreshFor);
             case ChangeSettings c
                     when c.values()
                             .getOrDefault("admission.members", "")

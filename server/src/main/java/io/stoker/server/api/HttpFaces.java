@@ -43,6 +43,7 @@ import io.stoker.server.api.job.ScheduleRoutes;
 import io.stoker.server.api.job.ServiceRoutes;
 import io.stoker.server.api.job.TaskRoutes;
 import io.stoker.server.api.job.WorkflowRoutes;
+import io.stoker.server.api.lab.LabRoutes;
 import io.stoker.server.api.log.LogRoutes;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.api.node.FaultRoutes;
@@ -212,6 +213,7 @@ public final class HttpFaces implements AutoCloseable {
                         new GatewayRoutes(gateways, whole.views()),
                         new QueueRoutes(asking, config.access().issuer()),
                         new PolicyRoutes(asking),
+                        new LabRoutes(asking, caller, config.access().issuer()),
                         new PowerRoutes(asking),
                         new PriceRoutes(asking),
                         new ReservationRoutes(asking),

@@ -20,6 +20,7 @@ public final class Request {
     private final Function<String, Optional<String>> headers;
     private final Optional<byte[]> body;
     private final String id;
+    private List<String> auditedParts = List.of();
     private boolean unknownWhenRead;
     private Client client = Client.NONE;
     private RouteTable.Match match = new RouteTable.Nothing();
@@ -59,6 +60,15 @@ public final class Request {
 
     public byte[] body() {
         return body.orElseGet(() -> new byte[0]);
+    }
+
+    /// Names the changes that this request has made together. Each gets a line in the audit log.
+    public void auditParts(List<String> parts) {
+        auditedParts = List.copyOf(parts);
+    }
+
+    public List<String> auditedParts() {
+        return auditedParts;
     }
 
     public boolean bodyTooLarge() {

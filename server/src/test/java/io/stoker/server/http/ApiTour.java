@@ -464,6 +464,8 @@ final class ApiTour {
                 DELETE /api/v1/power-budgets {'level':'rack','domain':'b1/r1'}
                 GET /api/v1/cluster
                 GET /api/v1/policies => /spec
+                POST /api/v1/lab?dryRun=true {'kind':'Lab','queues':{'default':{'members':['ada']}}}
+                GET /api/v1/lab
                 GET /api/v1/simulation => /spec
                 GET /api/v1/controllers
                 GET /api/v1/events?limit=1000&fields=type,severity,object,message,fields,decision

@@ -31,11 +31,16 @@ public final class ReservationFields {
 
     /// {@return the reservation; what is wrong with it stands in the fields' problems}
     public static Optional<Read> read(Fields fields, SubmitterClock clock) {
-        long now = clock.now();
         Optional<String> name = fields.text("name");
         if (name.isEmpty()) {
             fields.missing("name", "expected a name such as maint-rack-7");
         }
+        return read(name, fields, clock);
+    }
+
+    /// {@return the same where the name stands outside the fields}
+    public static Optional<Read> read(Optional<String> name, Fields fields, SubmitterClock clock) {
+        long now = clock.now();
         boolean maintenance =
                 fields.choice("kind", Map.of("reservation", false, "maintenance", true))
                         .orElse(false);

@@ -35,7 +35,7 @@ public record SubmittedFile(String name, String text) {
     }
 
     /// {@return its YAML or JSON document; `null` for an empty file}
-    Json json() {
+    public Json json() {
         return tree().map(TreeJson::of).orElse(Json.NULL);
     }
 
@@ -48,7 +48,7 @@ public record SubmittedFile(String name, String text) {
     }
 
     /// {@return whether it is a script, or was meant to be one}
-    boolean isScript() {
+    public boolean isScript() {
         return text.startsWith("#!")
                 || name.matches(SCRIPT_NAMES)
                 || text.lines().anyMatch(line -> line.startsWith("#SBATCH"))

@@ -14,7 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Reads a [io.stoker.api.cost.PriceChange].
-final class PriceBody {
+public final class PriceBody {
+
+    /// The `value` of a period without a price, in a file.
+    public static final String UNSET = "none";
+
     private static final long MIN_STEP_MILLIS = 60_000;
     private static final long MAX_STEP_MILLIS = 31 * 86_400_000L;
     private static final long MAX_AHEAD_MILLIS = 3_660 * 86_400_000L;
@@ -29,6 +33,21 @@ final class PriceBody {
                 fields.text("from")
                         .map(text -> fields.made("from", now, () -> from(text, now)))
                         .orElse(now);
+        return period(fields, from);
+    }
+
+    /// A file is applied again and again, so its `from` may have passed.
+    public static Rate.Period readOfFile(Fields fields, long now) {
+        long from =
+                fields.text("from")
+                        .map(text -> fields.made("from", now, () -> time(text, now)))
+                        .orElse(now);
+        return fields.text("value").filter(UNSET::equals).isPresent()
+                ? new Rate.Period(from, Optional.empty())
+                : period(fields, from);
+    }
+
+    private static Rate.Period period(Fields fields, long from) {
         List<String> given = Stream.of("value", "hourly", "series").filter(fields::has).toList();
         int offsetSeconds =
                 fields.parsed("utcOffset", "a fixed offset such as +01:00", PriceBody::offset)
@@ -65,17 +84,22 @@ final class PriceBody {
 
     /// @throws IllegalArgumentException for a text that is no time, or a time out of range
     static long from(String text, long now) {
+        long at = time(text, now);
+        if (at < now - CLOCK_SKEW_MILLIS) {
+            throw new IllegalArgumentException(
+                    "from: %s is in the past, and used time keeps its price; leave it out to start now"
+                            .formatted(Json.time(Math.max(1, at))));
+        }
+        return at;
+    }
+
+    private static long time(String text, long now) {
         long at =
                 BeginTimes.millis(text, now, ZoneOffset.UTC)
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         "from: expected %s, found %s"
                                                 .formatted(BeginTimes.EXPECTED, text)));
-        if (at < now - CLOCK_SKEW_MILLIS) {
-            throw new IllegalArgumentException(
-                    "from: %s is in the past, and used time keeps its price; leave it out to start now"
-                            .formatted(Json.time(Math.max(1, at))));
-        }
         if (at > now + MAX_AHEAD_MILLIS) {
             throw new IllegalArgumentException(
                     "from: expected a time within 10 years, found " + text);

@@ -156,9 +156,12 @@ public final class PriceRoutes implements ResourceApi {
         return reply(name);
     }
 
-    /// {@return the rate's name, with a GPU type spelled as the cluster spells it}
     private String name(Request request) {
-        String given = request.pathValue("name");
+        return name(request.pathValue("name"), views);
+    }
+
+    /// {@return the rate's name, with a GPU type spelled as the cluster spells it}
+    public static String name(String given, Views views) {
         if (given.equalsIgnoreCase(Rate.ENERGY) || given.equalsIgnoreCase(Rate.CARBON)) {
             return given.toLowerCase(Locale.ROOT);
         }
@@ -180,11 +183,11 @@ public final class PriceRoutes implements ResourceApi {
                         : types.stream()
                                 .filter(type::equalsIgnoreCase)
                                 .findFirst()
-                                .orElseGet(() -> resolved(type, types)));
+                                .orElseGet(() -> resolved(type, types, views)));
     }
 
     /// Reads the name as job files do. A price that is stored under it stays reachable.
-    private String resolved(String type, Collection<String> types) {
+    private static String resolved(String type, Collection<String> types, Views views) {
         if (type.equals("*")
                 || views.prices().rates().stream()
                         .anyMatch(rate -> rate.name().equals(Rate.gpu(type)))) {

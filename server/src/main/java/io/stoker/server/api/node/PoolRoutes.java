@@ -28,6 +28,7 @@ import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// `/api/v1/pools` and `/api/v1/autoscaler`.
 public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
@@ -128,7 +129,9 @@ public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
                 Bodies.fields(
                         request,
                         fields -> {
-                            for (String key : List.of("name", "max", "resume", "suspend")) {
+                            for (String key :
+                                    Stream.concat(Stream.of("name"), PoolSettings.REQUIRED.stream())
+                                            .toList()) {
                                 if (!fields.has(key)) {
                                     fields.missing(
                                             key, "a new pool needs name, max, resume and suspend");

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A queue's admission rules in requests and replies.
-record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
+public record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
 
     static AdmissionRules shown(QueueSpec queue) {
         return SettingFields.show(
@@ -23,16 +23,21 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
     }
 
     /// {@return the values that the object `admission` names}
-    Map<String, String> read(String queue, Fields fields) {
+    public Map<String, String> read(String queue, Fields fields) {
         Map<String, String> values = SettingFields.read(QueueSettings.TABLE, "admission", fields);
         fields.finish();
+        requireGroups(queue, values, fields);
+        return values;
+    }
+
+    /// Notes a problem for each new member that is an unknown group.
+    public void requireGroups(String queue, Map<String, String> values, Fields fields) {
         // A group that has since been deleted must not block other changes of the members.
         List<String> known = views.admission(queue).members();
         values.getOrDefault("admission.members", "")
                 .lines()
                 .filter(member -> member.startsWith("@") && !known.contains(member))
                 .forEach(member -> requireGroup(fields, member.substring(1)));
-        return values;
     }
 
     /// An issuer has no list of groups, so its groups are known from grants and from sign-ins.

@@ -95,16 +95,21 @@ public final class PolicyRoutes implements ResourceApi {
         Optional<Fields> inner = top.map("spec");
         Fields fields = inner.orElse(top);
         Map<String, String> values = SettingFields.read(PolicySettings.TABLE, "", fields);
+        readWeights(values, views.policy(), fields);
+        inner.ifPresent(Fields::finish);
+        return values;
+    }
+
+    /// Checks the text under `weights`, and replaces it with what is stored.
+    public static void readWeights(Map<String, String> values, PolicySpec known, Fields fields) {
         // The name that a reply gave changes nothing, so that a client can send back what it read.
-        values.remove("weights", weightsName(views.policy()));
+        values.remove("weights", weightsName(known));
         values.computeIfPresent(
                 "weights",
                 (key, text) ->
                         text.equals(WeightsFile.BUILT_IN)
                                 ? ""
                                 : fields.made(key, "", () -> Weights.normalized(text)));
-        inner.ifPresent(Fields::finish);
-        return values;
     }
 
     private static String weightsName(PolicySpec policy) {

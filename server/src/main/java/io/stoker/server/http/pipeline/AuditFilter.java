@@ -70,6 +70,11 @@ final class AuditFilter implements Filter {
             log.noteRefusal(entry);
         } else {
             log.note(entry);
+            for (String part : request.auditedParts()) {
+                log.note(
+                        new AuditEntry(
+                                at, who.user(), who.tokenId(), what + " " + part, status, made));
+            }
         }
     }
 }
