@@ -207,10 +207,14 @@ public final class QueueRoutes implements ResourceApi {
     }
 
     private Queue shape(QueueSpec queue, Map<String, Load> loads) {
-        Map<String, ?> rules =
-                queue.admission().isOpen()
-                        ? Map.of()
-                        : Map.of("admission", AdmissionFields.shown(queue));
+        var rules = new TreeMap<String, Object>();
+        if (!queue.admission().isOpen()) {
+            rules.put("admission", AdmissionFields.shown(queue));
+        }
+        // Without its mode, a soft budget would become a hard one when the reply is applied.
+        if (QueueSettings.hasBudget(queue)) {
+            rules.put("hardBudget", queue.limits().hardBudget());
+        }
         return new Queue(
                 V1,
                 "Queue",
