@@ -4,6 +4,7 @@ import io.stoker.api.WaitHeaders;
 import io.stoker.api.service.CanaryWeight;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.service.ServiceEndpoint;
+import io.stoker.api.service.ServiceOwner;
 import io.stoker.api.service.ServiceRollback;
 import io.stoker.api.service.ServiceScale;
 import io.stoker.api.stream.LogChanges;
@@ -61,6 +62,11 @@ public final class Services extends Resources<InferenceService> {
     /// Sets the share of requests that the new revision gets, from 1 to 99 percent.
     public Reply<InferenceService> canary(String name, int percent) {
         return action(name, "canary", new CanaryWeight(percent));
+    }
+
+    /// Gives the service to another user. For administrators of the cluster.
+    public Reply<InferenceService> handOver(String name, String user) {
+        return action(name, "hand-over", new ServiceOwner(user));
     }
 
     /// Rolls the canary's revision out to all replicas.

@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.warning.MaintenanceWarning;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.TimeRules;
@@ -77,6 +78,27 @@ class ReservationLifeTest {
 
     private PendingReason reason(long id) {
         return t.state().pending().reasonFor(id).orElseThrow();
+    }
+
+    @Test
+    void onlyAJobThatMaintenanceHoldsBackIsWarned() {
+        create(spec("fans", true, HOUR, HOUR, Place.nodes(List.of("n0"))));
+        JobSpec small = JobSpec.named("job").withWorker(WorkerRequest.gpus(4));
+        JobSpec large = small.withWorkers(2);
+
+        assertThat(MaintenanceWarning.of(t.state(), small, t.now)).isEmpty();
+        assertThat(
+                        MaintenanceWarning.of(
+                                t.state(), large.withTime(new TimeRules(HOUR / 2, 0, 0, 0)), t.now))
+                .isEmpty();
+        assertThat(
+                        MaintenanceWarning.of(
+                                t.state(),
+                                large.withTime(new TimeRules(0, 0, t.now + 3 * HOUR, 0)),
+                                t.now))
+                .isEmpty();
+        assertThat(MaintenanceWarning.of(t.state(), large, t.now).orElseThrow())
+                .contains("maintenance fans", "--time below 1h");
     }
 
     @Test

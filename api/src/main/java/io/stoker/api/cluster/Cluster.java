@@ -4,6 +4,8 @@ import io.stoker.api.cost.ClusterCost;
 import io.stoker.api.explain.PolicySummary;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
+import io.stoker.api.schema.SchemaName;
 import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,17 @@ public record Cluster(
         Journal journal,
         PolicySummary scheduler,
         GeneratorSettings generator,
-        List<ControllerMember> controllers) {
+        List<ControllerMember> controllers,
+        @Doc("within a week, on nodes of the caller's queues; the first ten") @Omitted
+                @Nullable List<Maintenance> maintenance) {
+
+    @SchemaName("ComingMaintenance")
+    public record Maintenance(
+            String name,
+            @Timestamp @Nullable String startAt,
+            @Doc("null for no end") @Timestamp @Nullable String endAt,
+            @Doc("as a host list") String nodes,
+            String note) {}
 
     public record NodeCounts(
             int total, int up, int suspect, int lost, int drained, int real, int simulated) {}

@@ -30,6 +30,8 @@ public record UsageReport(
             @Omitted @Nullable String hour,
             @Omitted @Nullable String day,
             @Omitted @Nullable String month,
+            @Doc("the value of `label:KEY`; empty for jobs without it") @Omitted
+                    @Nullable String label,
             @Doc("jobs that were first scheduled in this period") long jobs,
             double gpuHours,
             @Doc("start-up, lost work and stopping, of workers that have ended")

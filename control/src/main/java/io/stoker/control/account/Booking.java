@@ -1,6 +1,7 @@
 package io.stoker.control.account;
 
 import io.stoker.model.cost.Holding;
+import java.util.Map;
 
 /// GPU time of one worker, with who pays for it.
 ///
@@ -10,6 +11,7 @@ import io.stoker.model.cost.Holding;
 public record Booking(
         String user,
         String queue,
+        Map<String, String> labels,
         Holding holding,
         long untilAt,
         long wastedGpuTime,

@@ -5,6 +5,7 @@ import io.stoker.control.node.TaskCores;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.warning.IneffectiveKeys;
+import io.stoker.control.warning.MaintenanceWarning;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Role;
 import io.stoker.model.capacity.WorkerRequest;
@@ -163,6 +164,10 @@ public final class JobAdmission {
             NodeSizing sized = sized(state, job);
             Optional.of(sized.warning()).filter(text -> !text.isEmpty()).ifPresent(warnings::add);
             AllowedNodes.unsupported(state, job).ifPresent(warnings::add);
+            if (!(command instanceof Command.PutSchedule) && !state.reservations().isEmpty()) {
+                MaintenanceWarning.of(state, withDefaults(state, job), command.at())
+                        .ifPresent(warnings::add);
+            }
             AllowedNodes.ignoredInPods(state, job).ifPresent(warnings::add);
             PromiseDecisions.notPromised(job, command instanceof Command.SubmitWorkflow)
                     .ifPresent(warnings::add);

@@ -130,6 +130,7 @@ public final class Ledger {
         return new Booking(
                 spec.user(),
                 spec.queue(),
+                spec.labels(),
                 GpuPower.holding(worker.allocation, node.spec, from),
                 until,
                 wasted,
@@ -188,6 +189,7 @@ public final class Ledger {
                             new Booking(
                                     job.spec.user(),
                                     job.spec.queue(),
+                                    job.spec.labels(),
                                     held,
                                     worker.leftAt,
                                     run - kept,

@@ -161,6 +161,7 @@ public final class Worker {
         return new MeasuredBooking(
                 job.spec.user(),
                 job.spec.queue(),
+                job.spec.labels(),
                 GpuPower.holding(allocation, node.spec, from).gpuType(),
                 from,
                 at,

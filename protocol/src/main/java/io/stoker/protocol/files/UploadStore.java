@@ -110,31 +110,69 @@ public final class UploadStore {
 
     /// Receives an upload up to its `END`. The caller answers that.
     public Key receive(String user, Frames frames) throws IOException {
-        Path folder =
-                Files.createDirectories(
-                        folder(user),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+        Path folder = ownFolder(user);
         Set<Path> pinned = new HashSet<>();
         synchronized (this) {
             pins.add(pinned);
         }
         try {
-            byte[] list = new ChunkReceiver(this, folder, frames, pinned).receive();
-            Key key = new Key(user, hash(list));
-            if (!touch(key)) {
-                reserve(folder, list.length);
-                sync(folder);
-                write(list(key), list);
-                sync(folder);
-                sync(root);
-            }
-            return key;
+            return store(user, new ChunkReceiver(this, folder, frames, pinned).receive());
         } finally {
             synchronized (this) {
                 pins.remove(pinned);
             }
         }
+    }
+
+    /// Gives another user a copy of an upload, which counts for that user's limit.
+    public void copy(Key key, String user) throws IOException {
+        if (!touch(key)) {
+            throw new IOException("this controller does not have it; submit the folder again");
+        }
+        Path folder = ownFolder(user);
+        Set<Path> pinned = new HashSet<>();
+        synchronized (this) {
+            pins.add(pinned);
+        }
+        try {
+            for (Path chunk : chunksOf(key)) {
+                Path copy = folder.resolve(chunk.getFileName());
+                if (pin(copy, pinned) == 0) {
+                    byte[] bytes = read(key, chunk);
+                    reserve(copy, bytes.length);
+                    try {
+                        write(copy, bytes);
+                    } finally {
+                        written(copy);
+                    }
+                }
+            }
+            store(user, SmallFile.bytes(list(key), Frames.MAX_BYTES));
+        } finally {
+            synchronized (this) {
+                pins.remove(pinned);
+            }
+        }
+    }
+
+    private Path ownFolder(String user) throws IOException {
+        return Files.createDirectories(
+                folder(user),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /// Completes an upload whose chunks are on disk.
+    private Key store(String user, byte[] list) throws IOException {
+        Key key = new Key(user, hash(list));
+        if (!touch(key)) {
+            Path folder = folder(user);
+            reserve(folder, list.length);
+            sync(folder);
+            write(list(key), list);
+            sync(folder);
+            sync(root);
+        }
+        return key;
     }
 
     /// {@return whether the upload is here} If so, it counts as used now.

@@ -108,6 +108,21 @@ class UploadStoreTest {
     }
 
     @Test
+    void aCopyForAnotherUserOutlivesTheOriginal() throws IOException {
+        byte[] bytes = random(1, 5);
+        UploadStore store = store();
+        UploadStore.Key original = send(store, "ada", bytes).key();
+        var copy = new UploadStore.Key("bob", original.id());
+
+        store.copy(original, "bob");
+        needed = Optional.of(Set.of(copy));
+        store.sweep(EXPIRED);
+
+        assertThat(store.touch(original)).isFalse();
+        assertThat(store.open(copy)).hasBinaryContent(bytes);
+    }
+
+    @Test
     void aBufferIsReusedOnlyAfterItsChunkIsSent() throws IOException {
         var store = new UploadStore(folder, UploadStore.Limits.DEFAULT, () -> needed);
         byte[] bytes = random(1, 40);

@@ -193,7 +193,7 @@ public final class HttpFaces implements AutoCloseable {
             WhatIfRunner whatIf) {
         Asking asking = new Asking(guarded);
         EventShape events = new EventShape(guarded.views());
-        var services = new ServiceRoutes(asking, gateways::hasGateway);
+        var services = new ServiceRoutes(asking, gateways::hasGateway, uploadStore);
         ForkTurns turns = new ForkTurns();
         JobRoutes jobs = new JobRoutes(asking, events, uploadStore, services, turns);
 

@@ -118,6 +118,7 @@ final class CatchUp {
                 new Booking(
                         job.spec().user(),
                         job.spec().queue(),
+                        job.spec().labels(),
                         holding,
                         last,
                         time.held() - time.useful(),
@@ -145,6 +146,7 @@ final class CatchUp {
                         new MeasuredBooking(
                                 job.user(),
                                 job.queue(),
+                                job.labels(),
                                 type,
                                 from,
                                 worker.measuredAt(),

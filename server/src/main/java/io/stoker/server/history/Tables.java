@@ -150,7 +150,8 @@ final class Tables {
         int deleted = new Sql("delete from jobs where id").then(old).run(connection);
         new Sql("delete from faults where closed_at between 1 and ?", beforeAt).run(connection);
         new Sql(
-                        "delete from usage_sums where span = 'HOUR' and start_at < ?",
+                        // The range includes the hours of LabelRows.
+                        "delete from usage_sums where span >= 'HOUR' and span < 'HOUS' and start_at < ?",
                         Span.DAY.floor(beforeAt))
                 .run(connection);
         if (deleted > 0) {

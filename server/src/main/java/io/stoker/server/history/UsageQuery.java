@@ -18,13 +18,25 @@ import java.util.function.BiConsumer;
 /// Usage between two times, in groups.
 ///
 /// @param zone in which days and months begin; an hour of UTC counts where it ends
+/// @param label the key of [Group#LABEL]
 public record UsageQuery(
         List<Group> by,
         long sinceAt,
         long untilAt,
         ZoneId zone,
         Optional<String> user,
-        Optional<String> queue) {
+        Optional<String> queue,
+        String label) {
+
+    public UsageQuery(
+            List<Group> by,
+            long sinceAt,
+            long untilAt,
+            ZoneId zone,
+            Optional<String> user,
+            Optional<String> queue) {
+        this(by, sinceAt, untilAt, zone, user, queue, "");
+    }
 
     public static final int MAX_ROWS = 100_000;
 
@@ -35,7 +47,8 @@ public record UsageQuery(
         GPU_TYPE,
         HOUR,
         DAY,
-        MONTH
+        MONTH,
+        LABEL
     }
 
     /// @param sinceAt the start of the time that was summed; both ends are rounded down, so that
@@ -85,6 +98,9 @@ public record UsageQuery(
                         sums.accept(key, usage);
                     }
                 });
+        if (by.contains(Group.LABEL)) {
+            rows.values().removeIf(Usage.ZERO::equals);
+        }
         return new Report(from, until, rows, HistoryReader.gaps(connection, from, until));
     }
 
@@ -120,6 +136,33 @@ public record UsageQuery(
         if (from >= until) {
             return;
         }
+        read(connection, span.name(), from, until, timed, queues, sums);
+        if (by.contains(Group.LABEL)) {
+            // What no value of the label claims stays with the jobs that lack it.
+            read(
+                    connection,
+                    LabelRows.span(span, label),
+                    from,
+                    until,
+                    timed,
+                    queues,
+                    (row, usage) -> {
+                        UsageSums.Key key = LabelRows.read(row, label);
+                        sums.accept(key, usage);
+                        sums.accept(key.withoutLabels(), usage.times(-1));
+                    });
+        }
+    }
+
+    private void read(
+            Connection connection,
+            String span,
+            long from,
+            long until,
+            boolean timed,
+            List<String> queues,
+            BiConsumer<UsageSums.Key, Usage> sums)
+            throws SQLException {
         List<String> groups = new ArrayList<>(List.of("span"));
         List<String> selected = new ArrayList<>();
 
@@ -127,7 +170,12 @@ public record UsageQuery(
         select(timed, "start_at", "0", selected, groups);
         select(by.contains(Group.USER), "user_name", "''", selected, groups);
         select(by.contains(Group.QUEUE), "queue", "''", selected, groups);
-        select(by.contains(Group.GPU_TYPE), "gpu_type", "''", selected, groups);
+        select(
+                by.contains(Group.GPU_TYPE) || by.contains(Group.LABEL),
+                "gpu_type",
+                "''",
+                selected,
+                groups);
         JobQuery filter = JobQuery.ALL.within(queues).within(queue.stream().toList());
         filter = user.isPresent() ? filter.in(JobColumn.USER_NAME, List.of(user.get())) : filter;
         int key = Usage.COLUMNS.size();
@@ -135,7 +183,7 @@ public record UsageQuery(
         new Sql("select " + String.join(", ", selected))
                 .then(
                         "from usage_sums where span = ? and start_at >= ? and start_at < ? and",
-                        span.name(),
+                        span,
                         from,
                         until)
                 .then(filter.where())
@@ -148,7 +196,8 @@ public record UsageQuery(
                                                 row.getLong(key + 1),
                                                 row.getString(key + 2),
                                                 row.getString(key + 3),
-                                                row.getString(key + 4)),
+                                                row.getString(key + 4),
+                                                Map.of()),
                                         Usage.of(row)),
                         sum -> sums.accept(sum.getKey(), sum.getValue()));
     }
@@ -180,6 +229,7 @@ public record UsageQuery(
             case USER -> key.user();
             case QUEUE -> key.queue();
             case GPU_TYPE -> key.gpuType();
+            case LABEL -> key.labels().getOrDefault(label, "");
             case HOUR -> DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(start);
             case DAY -> end.toLocalDate().toString();
             case MONTH -> YearMonth.from(end).toString();

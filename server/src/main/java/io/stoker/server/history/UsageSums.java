@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Bookings, split at full hours and summed by user, queue and GPU type.
+/// Bookings, split at full hours and summed by user, queue, GPU type and labels.
 final class UsageSums {
 
     private static final String ADD =
@@ -28,10 +29,15 @@ final class UsageSums {
     private final Map<Key, Usage> hours = new HashMap<>();
 
     /// Who used which GPUs in the period that begins at `startAt`.
-    record Key(long startAt, String user, String queue, String gpuType) {
+    record Key(
+            long startAt, String user, String queue, String gpuType, Map<String, String> labels) {
 
         Key at(long other) {
-            return new Key(other, user, queue, gpuType);
+            return new Key(other, user, queue, gpuType, labels);
+        }
+
+        Key withoutLabels() {
+            return new Key(startAt, user, queue, gpuType, Map.of());
         }
     }
 
@@ -46,7 +52,13 @@ final class UsageSums {
         Cost whole = costUntil.apply(until);
         double wastedShare =
                 whole.gpuTime() == 0 ? 0 : (double) booking.wastedGpuTime() / whole.gpuTime();
-        Key key = new Key(0, booking.user(), booking.queue(), booking.holding().gpuType());
+        Key key =
+                new Key(
+                        0,
+                        booking.user(),
+                        booking.queue(),
+                        booking.holding().gpuType(),
+                        LabelRows.kept(booking.labels()));
         // Each hour gets the difference of two running totals, so that rounding loses nothing.
         Cost before = Cost.ZERO;
         long at = from;
@@ -78,7 +90,8 @@ final class UsageSums {
                             Span.HOUR.floor(at),
                             booking.user(),
                             booking.queue(),
-                            booking.gpuType());
+                            booking.gpuType(),
+                            LabelRows.kept(booking.labels()));
             at = key.startAt() + Curve.HOUR_MILLIS;
             MeasuredUse after =
                     at >= booking.untilAt()
@@ -108,24 +121,30 @@ final class UsageSums {
     }
 
     void write(Connection connection) throws SQLException {
-        List<List<Object>> rows = new ArrayList<>();
+        Map<List<Object>, Usage> sums = new HashMap<>();
         for (Span span : Span.values()) {
-            Map<Key, Usage> sums = new HashMap<>();
-            hours.forEach((key, usage) ->
-                    sums.merge(key.at(span.floor(key.startAt())), usage, Usage::plus));
-            sums.forEach((key, usage) -> {
-                List<Object> row =
-                        new ArrayList<>(
-                                List.of(
-                                        span.name(),
-                                        key.startAt(),
-                                        key.user(),
-                                        key.queue(),
-                                        key.gpuType()));
-                row.addAll(usage.values());
-                rows.add(row);
+            hours.forEach((key, usage) -> {
+                long startAt = span.floor(key.startAt());
+                sums.merge(
+                        List.of(span.name(), startAt, key.user(), key.queue(), key.gpuType()),
+                        usage,
+                        Usage::plus);
+                key.labels()
+                        .forEach((label, value) ->
+                                sums.merge(
+                                        List.of(
+                                                LabelRows.span(span, label),
+                                                startAt,
+                                                key.user(),
+                                                key.queue(),
+                                                LabelRows.gpuType(key.gpuType(), value)),
+                                        usage,
+                                        Usage::plus));
             });
         }
+        List<List<Object>> rows = new ArrayList<>();
+        sums.forEach((key, usage) ->
+                rows.add(Stream.concat(key.stream(), usage.values().stream()).toList()));
         Sql.insert(connection, "usage_sums", ADD, rows);
     }
 }

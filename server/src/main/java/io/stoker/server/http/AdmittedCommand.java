@@ -19,6 +19,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.secret.PrivateNames;
 import io.stoker.server.secret.VariableCipher;
+import io.stoker.server.view.Views;
 import io.stoker.spec.text.BashVariables;
 import io.stoker.spec.text.WorkerVariables;
 import java.io.IOException;
@@ -274,11 +275,18 @@ public final class AdmittedCommand {
 
     /// Only a warning: a node may have the secret as a file, and the user may still set it.
     private JobSpec missingSecrets(JobSpec job) {
+        warnings.addAll(missingSecrets(controller.views(), job));
+        return job;
+    }
+
+    /// {@return a warning for each secret of the job that its user has not set}
+    public static List<String> missingSecrets(Views views, JobSpec job) {
         if (!JobFeature.SECRETS.usedBy(job)) {
-            return job;
+            return List.of();
         }
+        var warnings = new ArrayList<String>();
         List<String> known =
-                controller.views().resources(UserSecret.KIND, UserSecret.class).stream()
+                views.resources(UserSecret.KIND, UserSecret.class).stream()
                         .filter(secret -> secret.owner().equals(job.user()))
                         .map(UserSecret::name)
                         .toList();
@@ -290,7 +298,7 @@ public final class AdmittedCommand {
                                         .formatted(job.user(), name));
                     }
                 });
-        return job;
+        return warnings;
     }
 
     private JobSpec variables(JobSpec job) {

@@ -207,6 +207,35 @@ abstract class HistoryContract {
     }
 
     @Test
+    void theValuesOfALabelShareTheWholeUsage() throws SQLException {
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, END).written()) {
+            var query =
+                    new UsageQuery(
+                            List.of(Group.LABEL),
+                            0,
+                            replica.state.lastAt() + 3_600_000,
+                            ZoneOffset.UTC,
+                            Optional.empty(),
+                            Optional.empty(),
+                            "team");
+            Map<List<String>, Usage> rows = replica.history.reader().usage(query).rows();
+
+            assertThat(rows.values().stream().reduce(Usage.ZERO, Usage::plus))
+                    .isEqualTo(replica.usage().rows().get(List.of()));
+            assertThat(rows).containsKeys(List.of("nlp"), List.of("NLP_%"));
+            rows.forEach((value, usage) ->
+                    assertThat(usage.cost().gpuTime() > 0).as("%s", value).isTrue());
+            assertThat(rows.get(List.of("nlp")).jobs())
+                    .isEqualTo(
+                            replica.state.image().jobs().stream()
+                                    .filter(job ->
+                                            job.spec().labels().containsValue("nlp")
+                                                    && !job.attempts().isEmpty())
+                                    .count());
+        }
+    }
+
+    @Test
     void conditionsTakeTextAsText() throws SQLException {
         try (Replica replica = new Replica(config("a")).apply(JOURNAL, END).written()) {
             HistoryReader all = replica.history.reader();

@@ -24,6 +24,7 @@ record ServiceTour(RecordedCluster api) {
                 POST /api/v1/services/chat/canary {'percent':100}
                 POST /api/v1/services/chat/promote {}
                 POST /api/v1/services/chat/abort {}
+                POST /api/v1/services/chat/hand-over {'user':'nobody-known'}
                 GET /api/v1/services/chat/endpoints
                 GET /api/v1/routing/table => /services/0/rules /services/0/targets
                 POST /api/v1/routing/caller => /user /queues

@@ -4,16 +4,20 @@ import io.stoker.api.node.Node;
 import io.stoker.api.policy.NewReservation;
 import io.stoker.api.policy.Reservation;
 import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.EachName;
+import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.text.Plural;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -21,6 +25,9 @@ import picocli.CommandLine.Model.CommandSpec;
 ///
 /// @param draining which of the two
 public record NodeAction(boolean draining) implements Verb {
+
+    private static final long POLL_MILLIS = 500;
+
     @Override
     public String name() {
         return draining ? "drain" : "undrain";
@@ -39,6 +46,7 @@ public record NodeAction(boolean draining) implements Verb {
                 ? List.of(
                         "stoker drain n01 --reason \"new fan\"",
                         "stoker drain n01 n02 --reason \"firmware\"",
+                        "stoker drain n01 --wait && ssh n01 sudo reboot",
                         "stoker drain n01 --at 22:00")
                 : List.of("stoker undrain n01");
     }
@@ -58,6 +66,7 @@ public record NodeAction(boolean draining) implements Verb {
                     "Drain at this time; until then, only jobs that end before it start there.",
                     "--at");
             Options.text(spec, "TEXT", "Reason, shown with the node.", "--reason");
+            Options.flag(spec, "Return when the nodes are empty.", "-W", "--wait");
         }
         Options.server(spec);
     }
@@ -68,11 +77,50 @@ public record NodeAction(boolean draining) implements Verb {
                 arguments.names(
                         "node", "expected the name of a node, such as `stoker " + name() + " n01`");
         StokerClient client = Servers.client(arguments, session);
-        return EachName.run(
-                "node",
-                nodes,
-                session,
-                node -> session.out().println(change(client, node, arguments)));
+        if (arguments.has("-W") && arguments.has("--at")) {
+            throw CliFailure.usage(
+                    "--wait: expected a drain that begins now, found --at; leave one of them out");
+        }
+        List<String> changed = new ArrayList<>();
+        int code =
+                EachName.run(
+                        "node",
+                        nodes,
+                        session,
+                        node -> {
+                            session.out().println(change(client, node, arguments));
+                            changed.add(node);
+                        });
+        session.out().flush();
+        if (arguments.has("-W")) {
+            changed.forEach(node -> awaitEmpty(client, node, session));
+        }
+        return code;
+    }
+
+    private static void awaitEmpty(StokerClient client, String name, Session session) {
+        Reconnect reconnect = new Reconnect(client, session);
+        for (boolean waited = false; ; waited = true) {
+            Node.Status node = reconnect.read(() -> find(client, name)).status();
+            if (!node.drained()) {
+                throw new CliFailure(
+                        ExitCode.FAILURE,
+                        "node %s was undrained meanwhile, and accepts jobs".formatted(name));
+            }
+            if (node.jobs().isEmpty()) {
+                if (waited) {
+                    session.say("node %s is empty".formatted(name));
+                }
+                return;
+            }
+            try {
+                Thread.sleep(POLL_MILLIS);
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                throw new CliFailure(
+                        ExitCode.FAILURE, "interrupted; node %s stays drained".formatted(name));
+            }
+        }
     }
 
     private String change(StokerClient client, String node, Arguments arguments) {

@@ -154,6 +154,19 @@ public final class StatusVerb extends NamedVerb {
                 session,
                 "faults",
                 faults == 0 ? "none open" : faults + " open (stoker fault list --open)");
+        if (cluster.maintenance() instanceof List<Cluster.Maintenance> windows) {
+            windows.forEach(window -> session.out().println(maintenance(window)));
+        }
+    }
+
+    private static String maintenance(Cluster.Maintenance window) {
+        return "  maintenance %s on %s, from %s%s%s"
+                .formatted(
+                        window.name(),
+                        window.nodes(),
+                        window.startAt(),
+                        window.endAt() == null ? "" : " until " + window.endAt(),
+                        window.note().isEmpty() ? "" : ": " + window.note());
     }
 
     private static String nodes(Cluster.NodeCounts nodes) {

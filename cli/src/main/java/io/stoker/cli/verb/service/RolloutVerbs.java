@@ -56,6 +56,34 @@ final class RolloutVerbs {
                 RolloutVerbs::setWeight);
     }
 
+    static Verb handOver() {
+        return Verb.of(
+                "hand-over",
+                "Give a service to another user, with its folder and inputs. For administrators.",
+                List.of("stoker service hand-over chat bob"),
+                spec -> {
+                    Options.words(spec, "SERVICE USER", "Service name, and its new owner.");
+                    declareWait(spec);
+                    Options.outputAndServer(spec);
+                },
+                RolloutVerbs::changeOwner);
+    }
+
+    private static int changeOwner(Arguments arguments, Session session) {
+        List<String> words = arguments.positionals();
+        if (words.size() != 2) {
+            throw CliFailure.usage(
+                    "expected a service and a user, such as `chat bob`, found `%s`"
+                            .formatted(String.join(" ", words)));
+        }
+        String name = words.getFirst().replaceFirst("^service/", "");
+        Reply<InferenceService> reply =
+                Servers.client(arguments, session).services().handOver(name, words.getLast());
+        print(arguments, session, "belongs to " + words.getLast() + ", and rolls out", reply);
+        reply.json().at("warnings").items().forEach(one -> session.say("warning: " + one.text()));
+        return awaitIfAsked(name, arguments, session);
+    }
+
     private static int setWeight(Arguments arguments, Session session) {
         List<String> words = arguments.positionals();
         if (words.size() != 2 || !words.getLast().matches("[1-9]\\d?%?")) {

@@ -95,6 +95,7 @@ public final class ServiceVerb {
                 RolloutVerbs.canary(),
                 RolloutVerbs.promote(),
                 RolloutVerbs.abort(),
+                RolloutVerbs.handOver(),
                 Verb.of(
                         "delete",
                         "Delete services; their replicas finish open requests first.",

@@ -40,6 +40,7 @@ public final class UsageVerb extends NamedVerb {
                         "stoker usage --since 30d",
                         "stoker usage --by queue --since 2026-11 --until 2026-12",
                         "stoker usage --by month,user -o csv",
+                        "stoker usage --by label:project --since 2026-11",
                         "stoker usage --tokens --by key,user,model",
                         "stoker usage --since 30d --cluster all"));
     }
@@ -49,7 +50,7 @@ public final class UsageVerb extends NamedVerb {
         Options.text(
                 spec,
                 "GROUPS",
-                "user (default), queue or account, gpu-type, hour, day or month; several with commas between.",
+                "user (default), queue or account, gpu-type, hour, day, month or label:KEY; several with commas between.",
                 "--by");
         Options.flag(
                 spec,
@@ -77,7 +78,8 @@ public final class UsageVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         String by = arguments.text("--by").orElse("user");
         boolean tokens =
-                arguments.has("--tokens") || by.matches("(?i).*\\b(key|model|service)\\b.*");
+                arguments.has("--tokens")
+                        || by.matches("(?i)(.*,)?\\s*(key|model|service)\\s*(,.*)?");
         Query query =
                 Query.NONE
                         .with("by", by)
@@ -195,7 +197,7 @@ public final class UsageVerb extends NamedVerb {
             case "hour" -> item.hour();
             case "day" -> item.day();
             case "month" -> item.month();
-            default -> item.gpuType();
+            default -> group.startsWith("label:") ? item.label() : item.gpuType();
         };
     }
 

@@ -126,7 +126,13 @@ public record UserRoutes(Asking asking, UserGroups groups) implements ResourceAp
     }
 
     private String knownName(Request request) {
-        String name = request.pathValue("name");
+        return requireKnown(asking, request.pathValue("name"));
+    }
+
+    /// {@return the name}
+    ///
+    /// @throws ProblemException for one that may be mistyped
+    public static String requireKnown(Asking asking, String name) {
         if (!asking.controller().views().user(name).deleted()
                 && !new UserList(asking.controller()).names().contains(name)
                 && !hasAccount(name)) {

@@ -61,7 +61,7 @@ public final class ClusterRoutes implements ResourceApi {
                                 "/api/v1/cluster",
                                 "cluster",
                                 "Summary statistics of the cluster",
-                                request -> Listing.one(request, cluster.cluster()))
+                                request -> Listing.one(request, cluster.cluster(request.caller())))
                         .needs(AccessRole.VIEWER)
                         .fields()
                         .replies(Cluster.class),

@@ -10,6 +10,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.node.NodeState;
 import io.stoker.raft.api.JournalStatus;
+import io.stoker.server.access.Identity;
 import io.stoker.server.api.explain.WhyShape;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.node.NodeShape;
@@ -18,6 +19,7 @@ import io.stoker.server.http.Json;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import java.util.Arrays;
+import java.util.List;
 
 /// The whole cluster in numbers. Safe for any thread.
 public final class ClusterShape {
@@ -39,6 +41,15 @@ public final class ClusterShape {
     }
 
     public Cluster cluster() {
+        return cluster(List.of());
+    }
+
+    /// {@return the same with the maintenance that affects a caller}
+    Cluster cluster(Identity who) {
+        return cluster(ComingMaintenance.of(views, who, controller.now()));
+    }
+
+    private Cluster cluster(List<Cluster.Maintenance> maintenance) {
         long now = controller.now();
         Totals totals = new Totals();
         NodeShape.Readings readings = new NodeShape.Readings();
@@ -77,7 +88,8 @@ public final class ClusterShape {
                 generator.spec(),
                 members.members().stream()
                         .map(one -> ControllerRoutes.shape(members, one))
-                        .toList());
+                        .toList(),
+                maintenance.isEmpty() ? null : maintenance);
     }
 
     /// Counts nodes, GPUs and jobs in one pass.

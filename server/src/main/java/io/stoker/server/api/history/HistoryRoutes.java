@@ -15,6 +15,7 @@ import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.cost.MeasuredTotals;
 import io.stoker.server.history.HistoryReader;
+import io.stoker.server.history.LabelRows;
 import io.stoker.server.history.Usage;
 import io.stoker.server.history.UsageQuery;
 import io.stoker.server.http.Json;
@@ -39,6 +40,7 @@ import java.util.stream.Collectors;
 /// `/api/v1/usage`, and all attempts of a job.
 public record HistoryRoutes(Controller controller) implements ResourceApi {
 
+    private static final String LABEL = "label:";
     private static final int MAX_ATTEMPTS = 10_000;
 
     @Override
@@ -54,7 +56,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         .query(
                                 "by",
                                 "string",
-                                "user (default), queue or account, gpu-type, hour, day or month; several separated by commas")
+                                "user (default), queue or account, gpu-type, hour, day, month or label:KEY; several separated by commas")
                         .query(
                                 "since",
                                 "string",
@@ -143,7 +145,8 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                                             Math.min(range.untilAt(), now + Curve.HOUR_MILLIS),
                                             range.zone(),
                                             asked.value("user"),
-                                            asked.value("queue")),
+                                            asked.value("queue"),
+                                            label(asked.value("by").orElse(""))),
                                     totals());
         } catch (IllegalArgumentException tooMany) {
             throw Problem.parameter("by", String.valueOf(tooMany.getMessage()));
@@ -181,18 +184,37 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
         return Objects.requireNonNullElse(Json.time(at), Instant.EPOCH.toString());
     }
 
+    /// {@return the KEY of `label:KEY`; empty without that group}
+    private static String label(String by) {
+        List<String> keys =
+                Arrays.stream(by.split(","))
+                        .map(String::strip)
+                        .filter(word -> word.startsWith(LABEL))
+                        .map(word -> word.substring(LABEL.length()))
+                        .toList();
+        if (keys.size() > 1 || !keys.stream().allMatch(LabelRows::isKept)) {
+            throw Problem.parameter(
+                    "by", "expected one label that users set, such as label:project, found " + by);
+        }
+        return keys.isEmpty() ? "" : keys.getFirst();
+    }
+
     private static UsageQuery.Group group(String word) {
+        if (word.strip().startsWith(LABEL)) {
+            return UsageQuery.Group.LABEL;
+        }
         if (word.strip().equalsIgnoreCase("account")) {
             return UsageQuery.Group.QUEUE;
         }
         return Arrays.stream(UsageQuery.Group.values())
+                .filter(one -> one != UsageQuery.Group.LABEL)
                 .filter(one ->
                         one.name().replace("_", "").equalsIgnoreCase(word.strip().replace("-", "")))
                 .findFirst()
                 .orElseThrow(() ->
                         Problem.parameter(
                                 "by",
-                                "expected user, queue, gpu-type, hour, day or month, found "
+                                "expected user, queue, gpu-type, hour, day, month or label:KEY, found "
                                         + word));
     }
 
@@ -212,6 +234,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                 name.get(UsageQuery.Group.HOUR),
                 name.get(UsageQuery.Group.DAY),
                 name.get(UsageQuery.Group.MONTH),
+                name.get(UsageQuery.Group.LABEL),
                 usage.jobs(),
                 hours(cost.gpuTime()),
                 hours(usage.wastedGpuTime()),

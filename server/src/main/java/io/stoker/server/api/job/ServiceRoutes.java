@@ -4,6 +4,7 @@ import io.stoker.api.service.CanaryWeight;
 import io.stoker.api.service.EndpointChanges;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.service.ServiceEndpoint;
+import io.stoker.api.service.ServiceOwner;
 import io.stoker.api.service.ServiceRollback;
 import io.stoker.api.service.ServiceScale;
 import io.stoker.api.service.ServiceSubmission;
@@ -19,6 +20,8 @@ import io.stoker.model.service.ScalingRules;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
+import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.api.access.UserRoutes;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
@@ -52,14 +55,27 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /// `/api/v1/services`.
-public record ServiceRoutes(Asking asking, BooleanSupplier hasGateway) implements ResourceApi {
+public record ServiceRoutes(
+        Asking asking, BooleanSupplier hasGateway, Optional<UploadStore> uploads)
+        implements ResourceApi {
     private static final String TAG = "services";
     private static final String PATH = "/api/v1/services";
     private static final String ONE = PATH + "/{name}";
 
     @Override
     public List<Route> routes() {
-        return Stream.concat(basicRoutes().stream(), rolloutRoutes()).toList();
+        Route handOver =
+                Route.post(
+                                ONE + "/hand-over",
+                                TAG,
+                                "Gives a service to another user, with its upload and named inputs",
+                                this::handOver)
+                        .needsClusterWide(AccessRole.ADMIN)
+                        .takes(ServiceOwner.class)
+                        .replies(InferenceService.class);
+        return Stream.of(basicRoutes().stream(), rolloutRoutes(), Stream.of(handOver))
+                .flatMap(routes -> routes)
+                .toList();
     }
 
     private Stream<Route> rolloutRoutes() {
@@ -370,6 +386,22 @@ public record ServiceRoutes(Asking asking, BooleanSupplier hasGateway) implement
         asking.ask(
                 at -> new ServiceCommand.RollbackService(at, name, revision, Callers.by(request)));
         return Reply.json(shape().of(known(request)));
+    }
+
+    private Reply handOver(Request request) {
+        String user =
+                Bodies.fields(
+                        request,
+                        fields -> {
+                            if (!fields.has("user")) {
+                                fields.missing("user", "expected the name of the new owner");
+                            }
+                            return fields.text("user").orElse("");
+                        });
+        UserRoutes.requireKnown(asking, user);
+        List<String> warnings =
+                new ServiceHandover(asking, uploads).run(known(request), user, Callers.by(request));
+        return Reply.json(shape().of(known(request)).withWarnings(warnings));
     }
 
     private Reply restart(Request request) {
