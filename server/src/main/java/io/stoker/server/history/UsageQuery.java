@@ -1,5 +1,6 @@
 package io.stoker.server.history;
 
+import io.stoker.server.cost.LabelRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -141,13 +142,20 @@ public record UsageQuery(
             // What no value of the label claims stays with the jobs that lack it.
             read(
                     connection,
-                    LabelRows.span(span, label),
+                    LabelRows.span(span.name(), label),
                     from,
                     until,
                     timed,
                     queues,
                     (row, usage) -> {
-                        UsageSums.Key key = LabelRows.read(row, label);
+                        List<String> parts = LabelRows.split(row.gpuType());
+                        var key =
+                                new UsageSums.Key(
+                                        row.startAt(),
+                                        row.user(),
+                                        row.queue(),
+                                        parts.getFirst(),
+                                        Map.of(label, parts.getLast()));
                         sums.accept(key, usage);
                         sums.accept(key.withoutLabels(), usage.times(-1));
                     });

@@ -6,6 +6,7 @@ import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.measure.MeasuredUse;
+import io.stoker.server.cost.LabelRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -133,7 +134,7 @@ final class UsageSums {
                         .forEach((label, value) ->
                                 sums.merge(
                                         List.of(
-                                                LabelRows.span(span, label),
+                                                LabelRows.span(span.name(), label),
                                                 startAt,
                                                 key.user(),
                                                 key.queue(),

@@ -1,6 +1,7 @@
-package io.stoker.server.history;
+package io.stoker.server.cost;
 
 import io.stoker.model.feature.ReservedNames;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -22,7 +23,7 @@ public final class LabelRows {
     }
 
     /// {@return those of a job's labels for which usage is kept}
-    static Map<String, String> kept(Map<String, String> labels) {
+    public static Map<String, String> kept(Map<String, String> labels) {
         if (labels.isEmpty()) {
             return Map.of();
         }
@@ -36,18 +37,16 @@ public final class LabelRows {
         return kept;
     }
 
-    static String span(Span span, String key) {
-        return span.name() + "/" + key;
+    public static String span(String span, String key) {
+        return span + "/" + key;
     }
 
-    static String gpuType(String gpuType, String value) {
+    public static String gpuType(String gpuType, String value) {
         return gpuType + "\n" + value;
     }
 
-    /// {@return the sum that such a row stands for}
-    static UsageSums.Key read(UsageSums.Key row, String key) {
-        String[] parts = row.gpuType().split("\n", 2);
-        return new UsageSums.Key(
-                row.startAt(), row.user(), row.queue(), parts[0], Map.of(key, parts[1]));
+    /// {@return the GPU type and the value in such a column}
+    public static List<String> split(String column) {
+        return List.of(column.split("\n", 2));
     }
 }
