@@ -1,11 +1,13 @@
 package io.stoker.server.change;
 
 import io.stoker.control.Outcome;
+import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.identity.Subject;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ResourceLocks;
 import io.stoker.server.view.Views;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +80,7 @@ public final class ChangeScope {
         CompletableFuture<Outcome> outcome =
                 whole.propose(
                         scope.repeatable
-                                ? scope.checked(whole, resource.get(), allowed)
+                                ? scope.checked(whole, changedBy(command, whole.views()), allowed)
                                 : allowed.get());
         scope.repeatable = false;
         scope.pending = outcome;
@@ -112,14 +114,21 @@ public final class ChangeScope {
                         .join();
     }
 
+    private static List<Subject> changedBy(Command command, Views views) {
+        return ApplySettings.partsOf(command).stream()
+                .flatMap(part -> ChangedResource.of(part, views).stream())
+                .toList();
+    }
+
     private LongFunction<Command> checked(
-            Controller whole, Subject resource, Supplier<LongFunction<Command>> allowed) {
-        requireUnchanged(whole, resource);
+            Controller whole, List<Subject> resources, Supplier<LongFunction<Command>> allowed) {
+        resources.forEach(resource -> requireUnchanged(whole, resource));
         LongFunction<Command> commandAt = allowed.get();
-        ifMatch.ifPresent(condition -> condition.require(resource, whole));
+        ifMatch.ifPresent(
+                condition -> resources.forEach(resource -> condition.require(resource, whole)));
         return at -> {
             // Again on the brain's thread, since another controller may have led meanwhile.
-            requireUnchanged(whole, resource);
+            resources.forEach(resource -> requireUnchanged(whole, resource));
             return commandAt.apply(at);
         };
     }
