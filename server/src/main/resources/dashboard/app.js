@@ -1,6 +1,7 @@
 // The shell of the page: navigation, bar, the present screen, dialogs. Screens load when first
 // shown, so that the first paint waits for the overview alone.
 import { html } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import { Part, Watch } from './core/part.js';
 import { router } from './core/router.js';
 import { live, subscribe } from './core/live.js';
@@ -95,7 +96,8 @@ class App extends Part {
         <a class="quiet-link" href="#/overview">Go to the overview</a></div>`;
     }
     if (this.failed && !this.loaded.has(screen)) return html`<div class="problem" role="alert"><b>This screen did not load</b><br>${this.failed}</div>`;
-    return this.loaded.has(screen) ? known.view(argument) : '';
+    // Keyed, so that no screen keeps the state of the object before.
+    return this.loaded.has(screen) ? keyed(argument, known.view(argument)) : '';
   }
 
   banner() {

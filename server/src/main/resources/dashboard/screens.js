@@ -3,11 +3,10 @@
 import { html } from 'lit';
 import { simulates, smallFleet } from './core/fleet.js';
 import { maySubmit, myName, seesAll } from './core/roles.js';
+import { periodStart } from './core/usage.js';
+import { quoted } from './core/format.js';
 
 /** @import { Screen } from 'types/screens.js' */
-
-// A large fleet is queried page by page instead of streamed.
-const nodes = () => (smallFleet() ? ['nodes'] : []);
 
 /** @type {Screen[]} */
 export const SCREENS = [
@@ -27,7 +26,7 @@ export const SCREENS = [
     title: 'Overview',
     key: 'o',
     view: () => html`<overview-screen></overview-screen>`,
-    topics: () => [...nodes(), 'events', 'heatmap'],
+    topics: () => [...(smallFleet() ? ['nodes'] : []), 'events', 'heatmap'],
     cli: () => 'stoker status',
     icon: 'M2 13V8m4 5V3m4 10V6m4 7V9',
   },
@@ -46,7 +45,7 @@ export const SCREENS = [
     title: 'Job',
     parent: 'jobs',
     view: (id) => html`<job-screen .jobId=${id}></job-screen>`,
-    topics: (id) => [`job:${id}`, 'events'],
+    topics: (id) => (/^\d+$/.test(id) ? [`job:${id}`] : []),
     cli: (id) => `stoker job ${id}`,
   },
   {
@@ -61,7 +60,7 @@ export const SCREENS = [
     name: 'submit',
     title: 'Submit a job',
     parent: 'jobs',
-    view: () => html`<submit-screen></submit-screen>`,
+    view: (id) => html`<submit-screen .from=${id}></submit-screen>`,
     topics: () => [],
     cli: () => 'stoker submit job.yaml',
   },
@@ -111,7 +110,7 @@ export const SCREENS = [
     title: 'Nodes',
     key: 'n',
     view: () => html`<nodes-screen></nodes-screen>`,
-    topics: nodes,
+    topics: () => [],
     cli: () => 'stoker nodes',
     icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01',
   },
@@ -161,7 +160,8 @@ export const SCREENS = [
     daily: true,
     view: () => html`<cost-screen></cost-screen>`,
     topics: () => [],
-    cli: (_, { by }) => `stoker usage --by ${by === 'user' || by === 'gpu-type' ? by : 'queue'}`,
+    cli: (_, { by, step }) =>
+      `stoker usage --by ${by === 'user' || by === 'gpu-type' ? by : 'queue'} --since ${periodStart(step === 'day' || step === 'month' ? step : 'hour').toISOString()}`,
     icon: 'M8 1.5v13M11 4.5H6.8a1.8 1.8 0 000 3.5h2.4a1.8 1.8 0 010 3.5H4.5',
   },
   {
@@ -189,7 +189,7 @@ export const SCREENS = [
     title: 'Faults',
     key: 'f',
     view: () => html`<faults-screen></faults-screen>`,
-    topics: () => [...nodes(), 'faults', 'events'],
+    topics: () => ['faults', 'events'],
     cli: () => 'stoker fault list',
     icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z',
   },
@@ -199,7 +199,7 @@ export const SCREENS = [
     key: 's',
     offered: simulates,
     view: () => html`<simulator-screen></simulator-screen>`,
-    topics: () => [...nodes(), 'events'],
+    topics: () => ['events'],
     cli: () => 'stoker sim status',
     icon: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3',
   },
@@ -215,8 +215,6 @@ export const screenNamed = (name) => SCREENS.find((screen) => screen.name === na
  * @param {Record<string, string>} filters
  */
 function jobsCommand({ state, queue, realm, user, q, since }) {
-  /** @param {string} text */
-  const quoted = (text) => (/^[\w./,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
   const flags = [
     ['--state', state === 'active' ? '' : state],
     ['--queue', queue],

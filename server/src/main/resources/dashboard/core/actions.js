@@ -1,5 +1,5 @@
 // What a person may do, with the questions that go before what destroys or disturbs.
-import { get, post, patch, put, query } from './api.js';
+import { get, post, patch, query } from './api.js';
 import { attempt, confirm, tell } from './says.js';
 import { plural } from './format.js';
 
@@ -42,12 +42,13 @@ export async function onJobs(verb, jobs) {
   const running = jobs.filter((j) => ['RUNNING', 'SCHEDULED'].includes(j.status.state)).length;
   const what = ids.length === 1 ? `Job ${ids[0]}` : plural(ids.length, 'job');
   if (verb === 'cancel' || (verb === 'requeue' && running)) {
+    const names = jobs.map(({ metadata }) => `${metadata.task?.name ?? metadata.id} ${metadata.name}`).join(', ');
     const agreed = await confirm({
       title: verb === 'cancel' ? `Cancel ${what.toLowerCase()}?` : `Put ${what.toLowerCase()} back into the queue?`,
       text: verb === 'cancel'
-        ? `${running ? 'Running workers are asked to stop, then killed after their grace time. ' : ''}A cancelled job is not retried.`
-        : 'Running workers are stopped; the job starts again from its last checkpoint, or from the beginning.',
-      yes: verb === 'cancel' ? 'Cancel the job' : 'Requeue',
+        ? `${names}. ${running ? 'Running workers are asked to stop, then killed after their grace time. ' : ''}A cancelled job is not retried.`
+        : `${names}. Running workers are stopped; a job starts again from its last checkpoint, or from the beginning.`,
+      yes: verb === 'cancel' ? `Cancel the job${ids.length > 1 ? 's' : ''}` : 'Requeue',
     });
     if (!agreed) return false;
   }
@@ -79,18 +80,15 @@ export async function drain(node, reason) {
     post(`/api/v1/nodes/${node.metadata.id}/drain`, { reason: reason || 'from the dashboard' }));
 }
 
-export const undrain = (node) => attempt(`${node.metadata.name} takes work again`, () =>
+export const undrain = (node) => attempt(`${node.metadata.name} ${node.status.state === 'UP' ? 'takes work again' : `is undrained, but still ${node.status.display}`}`, () =>
   post(`/api/v1/nodes/${node.metadata.id}/undrain`));
 
 export const queueVerb = (name, verb) => attempt(`Queue ${name} ${verb === 'pause' ? 'paused' : 'resumed'}`, () =>
   post(`/api/v1/queues/${encodeURIComponent(name)}/${verb}`));
 
-export const addQueue = (name, owns) => attempt(`Queue ${name} exists; jobs select it with “queue: ${name}”`, () =>
-  put(`/api/v1/queues/${encodeURIComponent(name)}`, { paused: false, owns }));
-
 export const injectFault = (fault) => attempt(
   `Fault sent to ${fault.node}; it shows when the node reports it`, () => post('/api/v1/faults', fault));
 
-export const clearFault = (id) => attempt(`Fault ${id} cleared`, () => post(`/api/v1/faults/${id}/clear`));
+export const clearFault = (id) => attempt(`Fault ${id} cleared; a silent node returns only when its agent does`, () => post(`/api/v1/faults/${id}/clear`));
 
 export const simulate = (change) => patch('/api/v1/simulation', change);

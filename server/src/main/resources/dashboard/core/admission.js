@@ -2,11 +2,7 @@
 import { get, query } from './api.js';
 import { mayUse, within } from './roles.js';
 
-/**
- * @typedef {{members: string[], maxPriority: ?number, defaultTimeSeconds: number, maxTimeSeconds: number, memoryMibPerGpu: number,
- *   cpuMilliPerGpu: number, maxWaitingPerUser: number, maxGraceSeconds: number, nodeSelector: ?string}} Rules
- * @typedef {{rules: Map<string, Rules>, defaultQueue: string}} Choices
- */
+/** @import { Rules, Choices } from 'types/admission.js' */
 
 const PRIORITIES = Object.entries({
   best_effort: 0,

@@ -2,10 +2,10 @@
 
 export class Problem extends Error {
   constructor(status, body) {
-    super(body.detail || body.title || `The server answered ${status}`);
+    // A form has no lines, so the place of an error is its field.
+    super(body.errors?.map((e) => `${e.pointer.slice(1)}${e.pointer && ': '}${e.message}`).join('; ') || body.detail || body.title || `The server answered ${status}`);
     this.status = status;
     this.title = body.title || `The server answered ${status}`;
-    this.help = body.help || '';
     this.code = body.code || '';
     this.errors = body.errors ?? [];
   }
@@ -30,7 +30,7 @@ async function send(method, path, body, signal, headers, unread = false) {
   const yaml = typeof body === 'string';
   if (body !== undefined) headers['Content-Type'] = yaml ? 'application/yaml' : 'application/json';
   if (body !== undefined) headers['Stoker-Time-Zone'] = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  if (method === 'POST') headers['Idempotency-Key'] = newKey();
+  if (method === 'POST') headers['Idempotency-Key'] ??= newKey();
   headers['X-Stoker-Csrf'] = localStorage.getItem('stoker-csrf') ?? '';
   let response;
   try {
@@ -56,6 +56,23 @@ export const get = (path, signal) => call('GET', path, undefined, signal);
 export const post = (path, body = {}) => call('POST', path, body);
 export const patch = (path, body) => call('PATCH', path, body);
 export const put = (path, body) => call('PUT', path, body);
+
+// Submits a job. The same file keeps its key until the controller has answered, also through a reload,
+// so pressing the button again after a lost reply makes no second job. `agreed` is asked before a first try.
+export async function submit(path, file, agreed = async () => true) {
+  const name = `stoker-key ${path} ${JSON.stringify(file)}`;
+  if (!sessionStorage[name] && !(await agreed())) return undefined;
+  sessionStorage[name] ??= newKey();
+  try {
+    const made = await send('POST', path, file, undefined, { Accept: 'application/json', 'Idempotency-Key': sessionStorage[name] });
+    sessionStorage.removeItem(name);
+    return made;
+  } catch (problem) {
+    if (problem.status >= 400 && problem.status < 500) sessionStorage.removeItem(name);
+    else problem.message = 'The job may exist already. Press the button again; it is submitted only once.';
+    throw problem;
+  }
+}
 
 // One key a click: a request that is sent again by the network does its work once.
 function newKey() {

@@ -1,6 +1,6 @@
 // Reported metrics as points of a chart.
 
-/** @typedef {{at: string, step: ?number, value: ?number}} Point */
+/** @import { Point } from 'types/curves.js' */
 
 /** @param {Point[]} points */
 export const hasSteps = (points) => points.every((point) => point.step !== null);

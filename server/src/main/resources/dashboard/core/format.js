@@ -102,3 +102,9 @@ export function trim(value, digits = 1) {
 export function plural(number, one, many = `${one}s`) {
   return `${count(number)} ${number === 1 ? one : many}`;
 }
+
+// Shows the times in a message of the server in the reader's zone.
+export const localTimes = (text) => text?.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => dateTime(Date.parse(time)));
+
+// A word as a shell must be given it.
+export const quoted = (text) => (/^[\w./,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

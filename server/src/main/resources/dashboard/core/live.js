@@ -19,7 +19,6 @@ Object.assign(live, {
   events: [],
   layout: [],
   cells: new Uint8Array(0),
-  job: undefined,
   problem: undefined,
 });
 
@@ -99,12 +98,6 @@ const HANDLERS = {
     live.cluster = data;
     serverSays(data.time);
     record(data);
-  },
-  jobs(data) {
-    live.jobs = data;
-  },
-  job(data) {
-    live.job = data;
   },
   nodes({ changed = [], removed = [] }) {
     // The first message of a new stream names every node: what it does not name is gone.

@@ -3,7 +3,7 @@ import { Problem, get, post } from './api.js';
 
 const KEY = 'stoker-oidc';
 
-/** @typedef {{issuer: string, clientId: string, authorizationUrl: string, scope: string}} Provider */
+/** @import { Provider } from 'types/oidc.js' */
 
 /** @param {Uint8Array} bytes */
 const base64url = (bytes) =>

@@ -1,6 +1,8 @@
 // What every component starts from: Lit without a shadow root, so that one stylesheet and one
 // accessibility tree serve the whole page. Text reaches the page through Lit's bindings alone.
 import { LitElement } from 'lit';
+import { get } from './api.js';
+import { live } from './live.js';
 
 export { html, svg, nothing } from 'lit';
 
@@ -38,10 +40,13 @@ export class Fresh {
     this.everyMillis = everyMillis;
     this.value = undefined;
     this.problem = undefined;
+    // An error must not outlast the outage that caused it.
+    this.retry = () => { if (this.problem && live.state === 'live') this.refresh(); };
     host.addController(this);
   }
 
   hostConnected() {
+    live.addEventListener('state', this.retry);
     this.refresh();
     if (this.everyMillis) {
       this.timer = setInterval(() => {
@@ -51,6 +56,7 @@ export class Fresh {
   }
 
   hostDisconnected() {
+    live.removeEventListener('state', this.retry);
     clearInterval(this.timer);
     this.abort?.abort();
   }
@@ -73,4 +79,24 @@ export class Fresh {
     }
     this.host.requestUpdate();
   }
+}
+
+// The reply of one path, which may be a function. When the path changes, the old reply is dropped at
+// once, so that no page shows one object under the name of another. An empty path asks for nothing.
+export function polled(host, path, everyMillis = 0) {
+  const wanted = () => (typeof path === 'function' ? path() : path);
+  let asked;
+  const fresh = new Fresh(host, async (signal) => {
+    asked = wanted();
+    return asked ? get(asked, signal) : undefined;
+  }, everyMillis);
+  host.addController({
+    hostUpdate() {
+      if (asked === wanted()) return;
+      fresh.value = undefined;
+      fresh.problem = undefined;
+      fresh.refresh();
+    },
+  });
+  return fresh;
 }

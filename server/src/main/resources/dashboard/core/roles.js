@@ -1,7 +1,7 @@
 // What the signed-in role may do. The server decides; this only hides what it would refuse.
 import { session } from './session.js';
 
-/** @typedef {{user: string | null, role: string, queues: string[], token: string | null}} Identity */
+/** @import { Identity } from 'types/roles.js' */
 
 const ROLES = ['viewer', 'submitter', 'operator', 'admin'];
 const USER_KEY = 'stoker-user';
@@ -63,3 +63,6 @@ export const myName = () => who()?.user || localStorage.getItem(USER_KEY) || 'vi
 
 /** @param {string} name */
 export const chooseName = (name) => localStorage.setItem(USER_KEY, name);
+
+/** The query that names the user of a submission, where the server knows none. */
+export const asUser = () => ({ user: anonymous() ? myName() : '' });

@@ -27,6 +27,8 @@ addEventListener('hashchange', () => {
   router.dispatchEvent(new Event('route'));
 });
 
+export const filters = () => router.route.filters;
+
 // The address of a screen; empty filters are left out.
 export function link(screen, argument = '', filters = {}) {
   const kept = Object.entries(filters).filter(([, v]) => v !== '' && v !== undefined && v !== null);
@@ -39,9 +41,10 @@ export function go(screen, argument = '', filters = {}) {
 }
 
 // Changes some filters of the present screen without a new entry in the browser's history.
+// A list goes back to its first page.
 export function refine(changes) {
   const { screen, argument, filters } = router.route;
-  history.replaceState(null, '', link(screen, argument, { ...filters, ...changes }));
+  history.replaceState(null, '', link(screen, argument, { ...filters, page: '', ...changes }));
   router.route = parse();
   router.dispatchEvent(new Event('route'));
 }

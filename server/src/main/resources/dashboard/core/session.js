@@ -66,6 +66,7 @@ export const dismissWarning = () => set({ warning: undefined });
 export async function signOut() {
   await call('DELETE', '/api/v1/sessions');
   localStorage.removeItem(KEY);
+  sessionStorage.clear();
   leave();
   set({ who: undefined, needed: true, problem: undefined });
 }

@@ -20,7 +20,7 @@ const NODE = {
 
 // What a GPU does now, in the order of the numbers in a heatmap message.
 export const GPU_STATES = [
-  { key: 'idle', word: 'free', tone: 'idle', glyph: '░' },
+  { key: 'idle', word: 'unallocated', tone: 'idle', glyph: '░' },
   { key: 'allocated', word: 'running', tone: 'running', glyph: '▓' },
   { key: 'draining', word: 'draining', tone: 'changing', glyph: '▒' },
   { key: 'faulted', word: 'faulted', tone: 'faulted', glyph: '✖' },

@@ -2,8 +2,21 @@ import { count, now, trim } from './format.js';
 
 const HOUR_MILLIS = 3_600_000;
 
-/** The start of the last 24 booked hours, the current one included. */
-export const dayStart = () => (Math.floor(now() / HOUR_MILLIS) - 23) * HOUR_MILLIS;
+/** @type {Record<string, number>} how many periods of each length a report has */
+export const PERIODS = { hour: 24, day: 30, month: 12 };
+
+/**
+ * The start of a report's period. Hours are those of UTC, as the history books them; days and months are local.
+ * @param {string} step
+ */
+export function periodStart(step, index = 0) {
+  const back = PERIODS[step] - 1 - index;
+  const today = new Date(now());
+  if (step === 'hour') return new Date((Math.floor(now() / HOUR_MILLIS) - back) * HOUR_MILLIS);
+  return step === 'day'
+    ? new Date(today.getFullYear(), today.getMonth(), today.getDate() - back)
+    : new Date(today.getFullYear(), today.getMonth() - back);
+}
 
 /** @param {number} value */
 export const amount = (value) =>

@@ -45,6 +45,6 @@ export const advice = ({ estimate, blockers, whatWouldHelp }, submitted = false)
   ${whatWouldHelp?.length ? remedyTable(whatWouldHelp) : nothing}
   ${
     submitted && whatWouldHelp?.some((one) => one.who === 'submitter')
-      ? html`<p class="muted">Its user can change the time limit, priority and queue on this page. For other changes, such as fewer GPUs, cancel the job and submit it again.</p>`
+      ? html`<p class="muted">Its user can change the time limit, priority and queue on this page. For other changes, such as fewer GPUs, submit a changed copy and cancel this job.</p>`
       : nothing
   }</div>`;

@@ -2,10 +2,7 @@
 import { html, nothing } from 'lit';
 import { dollars, trim } from '../core/format.js';
 
-/**
- * @typedef {{gpuHours: number, costDollars: number | null, knownCostDollars: number}} Usage
- * @typedef {{key: string, label: string, gap: boolean}} Column
- */
+/** @import { Usage, Column } from 'types/billing-map.js' */
 
 const LABELS = 6;
 

@@ -1,10 +1,9 @@
-import { Part, html } from '../core/part.js';
-import { Fleet } from '../core/fleet.js';
+import { Part, html, polled } from '../core/part.js';
 import { drain, injectFault, undrain } from '../core/actions.js';
 import { FAULT_KINDS, faultKind } from '../core/states.js';
 import { empty } from './marks.js';
 
-const simulated = (nodes) => nodes?.filter((n) => n.spec.realm === 'simulated');
+const NODES = '/api/v1/nodes?realm=simulated&sort=name&limit=1000&fields=metadata.id,metadata.name,status.state,status.display,status.drained,status.jobs,status.gpus';
 const option = (value, label, selected) => html`<option value=${value} ?selected=${selected}>${label}</option>`;
 const noNodes = () => empty('No simulated node', html`Faults go to simulated nodes only. <code>stoker demo</code> brings eight.`);
 
@@ -15,11 +14,11 @@ class FaultForm extends Part {
   constructor() {
     super();
     this.kind = 'GPU_ERROR';
-    this.fleet = new Fleet(this);
+    this.fleet = polled(this, NODES, 3_000);
   }
 
   render() {
-    const nodes = simulated(this.fleet.nodes());
+    const nodes = this.fleet.value?.items;
     if (!nodes?.length) return nodes ? noNodes() : '';
     const node = nodes.find((n) => n.metadata.name === this.node) ?? nodes[0];
     const onGpu = this.kind.startsWith('GPU');
@@ -28,7 +27,7 @@ class FaultForm extends Part {
         ${FAULT_KINDS.map((k) => option(k, faultKind(k), k === this.kind))}</select></label>
       <label class="field"><span>Simulated node</span><select name="node" @change=${(e) => { this.node = e.target.value; }}>
         ${nodes.map((n) => option(n.metadata.name, `${n.metadata.name}${n.status.state === 'UP' ? '' : ` (${n.status.display})`}`, n === node))}</select></label>
-      <label class="field"><span>GPU</span><select name="gpu" ?disabled=${!onGpu}>${onGpu ? node.spec.gpus.map((g) => option(g.index, g.index, g.index === 0)) : option('', 'whole node', true)}</select></label>
+      <label class="field"><span>GPU</span><select name="gpu" ?disabled=${!onGpu}>${onGpu ? Array.from({ length: node.status.gpus.total }, (_, i) => option(i, i, i === 0)) : option('', 'whole node', true)}</select></label>
       <label class="field"><span>For seconds</span><input name="seconds" type="number" min="1" max="86400" value="30" required></label>
       <label class="field grow"><span>Message</span><input name="message" maxlength="200" placeholder=${onGpu ? 'Xid 79' : 'power lost'}></label>
       <button class="primary">Inject fault</button></form>`;
@@ -40,7 +39,7 @@ class FaultForm extends Part {
     const fault = { kind: this.kind, node: node.metadata.name, durationSeconds: Number(form.get('seconds')) };
     if (this.kind.startsWith('GPU')) fault.gpu = Number(form.get('gpu'));
     if (form.get('message').trim()) fault.message = form.get('message').trim();
-    if (await injectFault(fault)) this.dispatchEvent(new CustomEvent('injected', { bubbles: true }));
+    await injectFault(fault);
   }
 }
 customElements.define('fault-form', FaultForm);
@@ -51,11 +50,11 @@ class DrainForm extends Part {
 
   constructor() {
     super();
-    this.fleet = new Fleet(this);
+    this.fleet = polled(this, NODES, 3_000);
   }
 
   render() {
-    const nodes = simulated(this.fleet.nodes());
+    const nodes = this.fleet.value?.items;
     if (!nodes?.length) return nodes ? noNodes() : '';
     const node = nodes.find((n) => n.metadata.name === this.node) ?? nodes[0];
     return html`<form class="form" aria-label="Drain a node" @submit=${(e) => this.send(e, node)}>
@@ -69,6 +68,7 @@ class DrainForm extends Part {
     event.preventDefault();
     if (node.status.drained) await undrain(node);
     else await drain(node, new FormData(event.target).get('reason').trim());
+    this.fleet.refresh();
   }
 }
 customElements.define('drain-form', DrainForm);

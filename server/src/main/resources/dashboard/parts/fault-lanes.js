@@ -53,7 +53,7 @@ class FaultLanes extends Part {
     const closed = status.closedAt ? Date.parse(status.closedAt) : to;
     const left = x(opened);
     const title = `${faultKind(spec.kind)} on ${spec.node}${spec.gpu === null ? '' : ` GPU ${spec.gpu}`}${spec.injected ? ', injected' : ''}: ${spec.message} · ${dateTime(opened)} · ${
-      status.closedAt ? `recovered after ${duration((closed - opened) / 1000)}` : `open for ${duration((to - opened) / 1000)}`}`;
+      status.closedAt ? `closed after ${duration((closed - opened) / 1000)}` : `open for ${duration((to - opened) / 1000)}`}`;
     return html`<i class=${`fault-bar ${status.closedAt ? 'over' : 'open'} ${spec.injected ? 'injected' : ''}`} data-kind=${spec.kind} title=${title}
       .style=${`left:${left}px;width:${Math.max(4, x(closed) - left)}px`}></i>`;
   }

@@ -24,3 +24,42 @@ export const filled = (form) =>
   Object.fromEntries(
     [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value),
   );
+
+/** @type {Record<string, string>} The server would read a bare number as seconds or MiB. */
+const WITH_UNIT = { limit: '2h', time: '2h', duration: '2h', memory: '16GiB' };
+
+/**
+ * Runs a form's action, and shows each error at its field, or else below the form.
+ * @param {Event} event
+ * @param {(values: Record<string, string>) => Promise<unknown>} action
+ * @returns {Promise<boolean>} whether it went well
+ */
+export async function send(event, action) {
+  event.preventDefault();
+  const form = /** @type {HTMLFormElement} */ (event.target);
+  const values = filled(form);
+  for (const old of form.querySelectorAll('.field-error')) old.remove();
+  let errors = Object.keys(WITH_UNIT)
+    .filter((name) => Number(values[name]))
+    .map((name) => ({ pointer: name, message: `expected a unit, as in ${WITH_UNIT[name]}, found ${values[name]}` }));
+  if (!errors.length)
+    await action(values).catch((problem) => {
+      errors = problem.errors?.length ? problem.errors : [{ pointer: '', message: problem.message }];
+    });
+  for (const { pointer, message } of errors.toReversed()) {
+    const field = /** @type {HTMLElement | undefined} */ (
+      pointer
+        .split('/')
+        .map((name) => form.elements.namedItem(name))
+        .find(Boolean)
+    );
+    const note = Object.assign(document.createElement('small'), {
+      className: 'field-error',
+      role: 'alert',
+      textContent: field || !pointer ? message : `${pointer.slice(1)}: ${message}`,
+    });
+    (field?.parentElement ?? form).append(note);
+    field?.focus();
+  }
+  return !errors.length;
+}

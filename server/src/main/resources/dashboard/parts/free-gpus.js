@@ -1,6 +1,5 @@
-import { get } from '../core/api.js';
 import { count, plural } from '../core/format.js';
-import { Fresh, Part, html, nothing } from '../core/part.js';
+import { Part, html, nothing, polled } from '../core/part.js';
 import { seesAll } from '../core/roles.js';
 import { link } from '../core/router.js';
 import { problemMark, realmMark } from './marks.js';
@@ -33,8 +32,8 @@ function typeRow({ type, realm, total, free, allocated, reserved, freeOnOwnedNod
 
 /** The free GPUs of each type, and the users who hold the others. The server does the counting. */
 class FreeGpus extends Part {
-  types = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/free-gpus?maxNodes=3', signal), 3_000);
-  holders = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/gpu-holders?limit=8', signal), 5_000);
+  types = polled(this, '/api/v1/free-gpus?maxNodes=3', 3_000);
+  holders = polled(this, '/api/v1/gpu-holders?limit=8', 5_000);
 
   render() {
     /** @type {GpuType[] | undefined} */

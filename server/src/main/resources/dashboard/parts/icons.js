@@ -15,9 +15,3 @@ const PATHS = {
 
 export const icon = (name) => html`<svg viewBox="0 0 16 16" fill="none" stroke="currentColor" stroke-width="1.5"
   stroke-linecap="round" stroke-linejoin="round" aria-hidden="true">${svg`<path d=${PATHS[name]}/>`}</svg>`;
-
-export const brandMark = () => html`<svg viewBox="0 0 32 32" aria-hidden="true">${svg`
-  <rect x="1" y="1" width="30" height="30" rx="8" fill="#1b1410"/>
-  <path d="M16 5c1 4-4 6-5 10-1 4 1 7 5 8 4-1 6.500-4 5.500-8-.5-2-1.500-3-2-5-1 1-1.500 2-1.500 3C17 11 17.500 8 16 5z" fill="#ff8b3d"/>
-  <path d="M16 14c.5 2-2 3-2 5.500 0 1.700 1 2.700 2 3 1-.3 2-1.300 2-3C18 17 16.500 16.500 16 14z" fill="#ffe2c4"/>
-  <path d="M8 26.500h16" stroke="#ff8b3d" stroke-width="2.200" stroke-linecap="round"/>`}</svg>`;

@@ -6,7 +6,7 @@ import { JobPanel } from './job-panel.js';
 import { dateMark, problemMark } from './marks.js';
 import { table } from './table.js';
 
-/** @typedef {{name: string, type: string, bytes: number, modifiedAt: string}} Entry */
+/** @import { Entry } from 'types/job-outputs.js' */
 
 /** Browses and downloads a job's outputs, one node at a time. */
 class JobOutputs extends JobPanel {

@@ -1,12 +1,6 @@
 import { Part, html } from '../core/part.js';
 
-/**
- * @typedef {object} Job
- * @property {{id: number}} metadata
- * @property {{user: string, queue: string, priority: number, time: {limitSeconds: ?number},
- *   search?: {metric: string, goal: string}}} spec
- * @property {{state: string, workers: {rank: number, node: string, memberNumber?: number, member: boolean}[]}} status
- */
+/** @import { Job } from 'types/job-panel.js' */
 
 /** A part of a job's page. The page sets `job` before it connects the part. */
 export class JobPanel extends Part {

@@ -2,12 +2,13 @@
 import { html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { isLive, words } from '../core/states.js';
-import { count, duration } from '../core/format.js';
+import { count, duration, localTimes } from '../core/format.js';
 import { icon } from './icons.js';
-import { requestText } from './job-words.js';
+import { requestText, valuesText } from './job-words.js';
 import { lastError } from './last-error.js';
 import { dateMark, jobMark, realmMark, whyMark } from './marks.js';
 import { mayChange, mayRelease } from '../core/roles.js';
+import { detail } from './table.js';
 
 export const COLUMNS = [
   { label: 'ID', sort: 'metadata.id', num: true }, { label: 'Name', sort: 'metadata.name' },
@@ -20,11 +21,11 @@ export const COLUMNS = [
 export function jobRow(job, { picked, at, pick, act }) {
   const { metadata, spec, status } = job;
   const id = metadata.id;
-  const reason = status.reason?.message ?? status.message;
+  const reason = localTimes(status.reason?.message ?? status.message);
   return html`<tr class=${at ? 'cursor' : ''} aria-selected=${picked ? 'true' : 'false'} data-job=${id}>
     <td>${mayChange(spec) ? html`<input type="checkbox" .checked=${picked} @change=${pick} aria-label=${`select job ${id}`}>` : ''}</td>
     <td class="num mono"><a href=${link('job', id)}>${metadata.task?.name ?? id}</a></td>
-    <td class="clip"><a class="name" href=${link('job', id)} title=${metadata.name}>${metadata.name}</a></td>
+    <td><a class="name" href=${link('job', id)}>${metadata.name}</a>${detail(valuesText(metadata.task))}</td>
     <td class="clip" title=${spec.user}>${spec.user}</td>
     <td class="clip muted">${spec.queue}</td>
     <td title=${`attempt ${status.attempt}, retries: ${status.retries}, requeues: ${status.requeues}`}>${jobMark(

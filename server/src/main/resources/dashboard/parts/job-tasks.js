@@ -1,34 +1,21 @@
 import { get, query } from '../core/api.js';
 import { curve, hasSteps, isPositive, lossName } from '../core/curves.js';
 import { count } from '../core/format.js';
-import { Fresh, html, nothing } from '../core/part.js';
+import { Fresh, html, nothing, Watch } from '../core/part.js';
 import { mayReadLog } from '../core/roles.js';
-import { link } from '../core/router.js';
+import { link, filters, refine, router } from '../core/router.js';
 import { JobPanel } from './job-panel.js';
-import { metricMark } from './job-words.js';
+import { metricMark, valuesText } from './job-words.js';
 import { jobMark } from './marks.js';
 import { listing } from './table.js';
 import './line-chart.js';
 
-/**
- * @typedef {object} Task
- * @property {number} id
- * @property {number} index
- * @property {string} name
- * @property {string} state
- * @property {boolean} best
- * @property {?number} exitCode
- * @property {?number} step
- * @property {Record<string, string>} values
- * @property {Record<string, ?number>} metrics
- * @typedef {import('./table.js').Column<Task>} Column
- * @typedef {import('../core/curves.js').Point} Point
- * @typedef {(task: Task) => string | number | null | undefined} Value
- */
+/** @import { Task, Column, Point, Value } from 'types/job-tasks.js' */
 
 const MAX_TASKS = 1_000;
 const MAX_METRICS = 64;
 const MAX_CURVES = 24;
+const MAX_COMPARED = 8;
 const COLOURS = ['curve-b', 'curve-a', 'curve-c', 'curve-d'];
 const LOWER_IS_BETTER = /loss|err|perplexity|second|latency|(^|[^a-z])(ppl|r?mse|mae|[wc]er|fid|nll|bpb)($|[^a-z])/i;
 
@@ -47,10 +34,12 @@ const sorted = (tasks, value, down) =>
     return (Number.isNaN(order) ? String(a).localeCompare(String(b)) : order) * (down ? -1 : 1);
   });
 
+/** A choice of the address, or undefined without one. @param {string} name */
+const flag = (name) => (filters()[name] ? filters()[name] === 'true' : undefined);
+
 /** An array's tasks: the curves of one metric, the best task by it, and all values and last metrics. */
 class JobTasks extends JobPanel {
-  /** @type {{metric?: string, highest?: boolean, column?: string, down?: boolean, linear?: boolean}} */
-  chosen = {};
+  route = new Watch(this, router, 'route');
 
   /** @type {Map<number, {stamp: string, metric: string, points: Point[]}>} */
   curves = new Map();
@@ -70,12 +59,15 @@ class JobTasks extends JobPanel {
     const all = names(tasks, 'metrics').sort();
     const { search } = this.job.spec;
     const metric =
-      this.chosen.metric ?? search?.metric ?? lossName(all) ?? all.find((name) => name !== 'step_seconds') ?? '';
+      filters().metric ?? search?.metric ?? lossName(all) ?? all.find((name) => name !== 'step_seconds') ?? '';
     const goal = search && metric === search.metric ? search.goal === 'max' : undefined;
-    const highest = this.chosen.highest ?? goal ?? !LOWER_IS_BETTER.test(metric);
+    const highest = flag('highest') ?? goal ?? !LOWER_IS_BETTER.test(metric);
     const value = metricOf(metric);
     const ranked = sorted(tasks, value, highest).filter((task) => value(task) !== undefined);
-    const best = ranked.find((task) => task.best && highest === goal) ?? ranked[0];
+    // A task that broke off has a value of an early step, which cannot be compared.
+    const best =
+      ranked.find((task) => task.best && highest === goal) ??
+      ranked.find((task) => ['COMPLETED', 'RUNNING'].includes(task.state));
     return { all, metric, highest, value, ranked, best };
   }
 
@@ -94,10 +86,9 @@ class JobTasks extends JobPanel {
     this.curves = new Map(await Promise.all(ranked.slice(0, MAX_CURVES).map(read)));
   }
 
-  /** @param {JobTasks['chosen']} change */
+  /** @param {Record<string, unknown>} change */
   choose(change) {
-    this.chosen = { ...this.chosen, ...change };
-    this.requestUpdate();
+    refine(change);
     if ('highest' in change) this.tasks.refresh();
   }
 
@@ -107,8 +98,8 @@ class JobTasks extends JobPanel {
     /** @type {Task[]} */
     const tasks = page?.items ?? [];
     const ranking = this.ranking(tasks);
-    const column = this.chosen.column ?? (ranking.metric ? `metric ${ranking.metric}` : 'Task');
-    const down = this.chosen.down ?? (Boolean(ranking.metric) && ranking.highest);
+    const column = filters().column ?? (ranking.metric ? `metric ${ranking.metric}` : 'Task');
+    const down = flag('down') ?? (Boolean(ranking.metric) && ranking.highest);
     /** @type {Map<string, Value>} */
     const values = new Map();
     /** @type {(key: string, label: string, value: Value, cell: Column[1], style?: string) => Column} */
@@ -138,7 +129,14 @@ class JobTasks extends JobPanel {
     ];
     const items = sorted(tasks, values.get(column) ?? ((task) => task.index), down);
     return html`${ranking.ranked.length ? this.chart(ranking) : nothing}
-      <section class="panel"><header><h2>Tasks</h2><span class="grow"></span><code class="mono">stoker tasks ${metadata.id}</code></header>
+      <section class="panel"><header><h2>Tasks</h2><span class="grow"></span>
+      <a class="button small" href=${link('compare', '', {
+        jobs: items
+          .filter((task) => task.attempt)
+          .slice(0, MAX_COMPARED)
+          .map((task) => task.id)
+          .join(),
+      })}>Compare the top rows</a><code class="mono">stoker tasks ${metadata.id}</code></header>
       <div class="body flush">${listing({ value: page && { ...page, items }, problem: this.tasks.problem }, columns, nothing)}</div>
       ${ranking.all.length > MAX_METRICS ? html`<p class="pager muted">The first ${MAX_METRICS} of ${count(ranking.all.length)} metrics</p>` : nothing}
       ${mayReadLog(spec) ? nothing : html`<p class="pager muted">Values and metrics are shown only to ${spec.user} and operators.</p>`}</section>`;
@@ -154,7 +152,7 @@ class JobTasks extends JobPanel {
     };
     const points = drawn.flatMap((task) => pointsOf(task.id));
     const axis = hasSteps(points) ? 'step' : 'second';
-    const log = isPositive(points) && !(this.chosen.linear ?? highest);
+    const log = isPositive(points) && !(flag('linear') ?? highest);
     const series = drawn.map((task, i) => ({
       name: String(task.id),
       label: task.name,
@@ -168,10 +166,10 @@ class JobTasks extends JobPanel {
       this.choose({ metric: target.value, highest: undefined, column: undefined, down: undefined });
     return html`<section class="panel"><header class="row"><h2>Best task${total > MAX_TASKS ? ` of the first ${count(MAX_TASKS)}` : ''}</h2>
       <span data-best>${
-        value(best) === null
+        !best || value(best) === null
           ? 'none'
           : html`${taskLink(best)} with ${metric} <b>${metricMark(value(best))}</b>${best.state === 'COMPLETED' ? nothing : html` ${jobMark(best.state)}`}
-        <span class="mono">${Object.entries(best.values).map(([name, text]) => `${name}=${text} `)}</span>`
+        <span class="mono">${valuesText(best)}</span>`
       }</span>
       ${broken ? html`<span class="badge nan">${count(broken)} with NaN</span>` : nothing}<span class="grow"></span>
       <button class="small" title="Reverse the ranking" @click=${() => this.choose({ highest: !highest })}>${highest ? 'Highest' : 'Lowest'}</button>

@@ -2,8 +2,8 @@ import { priorities, queueChoices } from '../core/admission.js';
 import { post } from '../core/api.js';
 import { Fresh, html, nothing } from '../core/part.js';
 import { mayPause } from '../core/roles.js';
-import { attempt } from '../core/says.js';
-import { choiceField, filled, textField } from './fields.js';
+import { tell } from '../core/says.js';
+import { choiceField, textField, send } from './fields.js';
 import { JobPanel } from './job-panel.js';
 
 /** Changes a job's time limit, priority and queue. */
@@ -12,10 +12,10 @@ class JobUpdate extends JobPanel {
 
   /** @param {SubmitEvent} event */
   async submit(event) {
-    event.preventDefault();
     const form = /** @type {HTMLFormElement} */ (event.target);
-    if (await attempt(`Job ${this.job.metadata.id} changed`, () => post(this.url('update'), filled(form))))
-      form.reset();
+    if (!(await send(event, (values) => post(this.url('update'), values)))) return;
+    tell(`Job ${this.job.metadata.id} changed`);
+    form.reset();
   }
 
   render() {

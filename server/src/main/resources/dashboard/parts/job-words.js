@@ -3,7 +3,7 @@ import { html, nothing } from 'lit';
 import { lossName } from '../core/curves.js';
 import { count, duration, now, plural } from '../core/format.js';
 
-/** @typedef {{step: ?number, of: ?number, scalars: Record<string, ?number>, lastStepAt?: string}} Progress */
+/** @import { Progress } from 'types/job-words.js' */
 
 /** Turns the API's `1x4` into "4 GPUs". @param {string} request */
 export const requestText = (request) =>
@@ -65,3 +65,9 @@ export function timeLeftMark({ spec, status }, progress) {
 /** @param {?{p50: ?string}} estimate */
 export const startText = (estimate) =>
   estimate?.p50 ? `starts in about ${until(Date.parse(estimate.p50))}` : 'no forecast';
+
+/** @param {?{values?: Record<string, string>}} [task] */
+export const valuesText = (task) =>
+  Object.entries(task?.values ?? {})
+    .map((pair) => pair.join('='))
+    .join(' ');

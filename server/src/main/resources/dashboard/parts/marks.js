@@ -11,6 +11,9 @@ export const jobMark = (state, display = '') =>
   dot(['preempted', 'moving'].includes(display) ? { ...jobState(state), word: display } : jobState(state));
 export const nodeMark = (node) => dot(nodeState(node.status.display));
 
+// Why a node is not up was said when its state changed.
+export const silenceText = ({ stateSince, stateReason }) => `${ago(Date.parse(stateSince))}: ${stateReason || 'no heartbeat'}`;
+
 const isSimulated = (realm) => String(realm).toLowerCase() === 'simulated';
 
 // Everything that is not real says so.
@@ -38,8 +41,9 @@ export const bar = (ratio, tone, label) => html`<div class="bar" data-tone=${ton
 
 export const empty = (title, how) => html`<div class="empty"><b>${title}</b><span>${how}</span></div>`;
 
-export const problemMark = (problem) => problem
-  ? html`<div class="problem" role="alert"><b>${problem.title ?? 'Something went wrong'}</b><br>${problem.errors?.length > 1
+// With `inFile`, each error names its line.
+export const problemMark = (problem, inFile = false) => problem
+  ? html`<div class="problem" role="alert"><b>${problem.title ?? 'Something went wrong'}</b><br>${inFile && problem.errors?.length
     ? problem.errors.map((e) => html`line ${e.line}, ${e.pointer}: ${e.message}<br>`) : problem.message}</div>`
   : nothing;
 

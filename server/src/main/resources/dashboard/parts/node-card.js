@@ -1,8 +1,8 @@
 import { Part, html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { cellAt } from '../core/cells.js';
-import { trim, watts, between } from '../core/format.js';
-import { nodeMark, ownerMark, realmMark } from './marks.js';
+import { trim, watts } from '../core/format.js';
+import { nodeMark, ownerMark, realmMark, silenceText } from './marks.js';
 
 const SHOWN_JOBS = 3;
 
@@ -40,10 +40,9 @@ class NodeCard extends Part {
   }
 
   foot(status) {
-    const wrong = status.state === 'UP' ? status.drainReason || status.stateReason : status.stateReason || 'no heartbeat';
+    const wrong = status.state === 'UP' ? status.drainReason || status.stateReason : silenceText(status);
     if (wrong) {
-      return html`<span class="clip-text muted" title=${wrong}>${wrong}${status.state === 'UP' ? ''
-        : ` · ${between(Date.parse(status.stateSince))}`}</span>`;
+      return html`<span class="clip-text muted" title=${wrong}>${wrong}</span>`;
     }
     if (!status.jobs.length) return html`<span class="faint">idle</span>`;
     const shown = status.jobs.slice(0, SHOWN_JOBS);

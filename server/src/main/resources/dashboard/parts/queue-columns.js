@@ -5,15 +5,7 @@ import { link } from '../core/router.js';
 import { bar, dateMark } from './marks.js';
 import { detail, filledColumns } from './table.js';
 
-/** @typedef {{queue: string, setting: string, unit: string, limit: number, used: ?number, resetsAt: ?string}} LimitUse */
-
-/**
- * @typedef {object} Queue
- * @property {{name: string}} metadata
- * @property {Record<string, number> & {owns: string}} spec
- * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string, inherited: {setting: string, value: string, from: string}[], pausedBy?: string, limits?: LimitUse[], spentPerUser?: Record<string, number>}} status
- * @typedef {import('./table.js').Column<Queue>} Column
- */
+/** @import { LimitUse, Queue, Column } from 'types/queue-columns.js' */
 
 /** @param {number} milli */
 const gpus = (milli) => plural(milli / 1000, 'GPU');
@@ -125,7 +117,14 @@ export function useColumns(queues, shown = queues) {
       'share',
     ],
     ['Quota', (one) => (quota(one) ? amount('idle', quota(one)) : 'none'), 'num'],
-    ['Owns', ({ spec }) => (spec.owns === 'none' ? '–' : spec.owns), 'mono'],
+    [
+      'Owns',
+      ({ spec, status }) =>
+        spec.owns === 'none'
+          ? '–'
+          : html`${spec.owns}${status.unknownOwnNodes ? html`<small class="late">no such node yet: ${status.unknownOwnNodes}</small>` : nothing}`,
+      'mono',
+    ],
     ['In use', (one) => amount('running', held(one)), 'num'],
     [
       'Borrowed',

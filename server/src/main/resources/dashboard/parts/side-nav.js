@@ -1,7 +1,7 @@
 import { Part, Watch, html, nothing } from '../core/part.js';
 import { follow } from '../core/download.js';
 import { live } from '../core/live.js';
-import { icon, brandMark } from './icons.js';
+import { icon } from './icons.js';
 import { navigation, screenNamed } from '../screens.js';
 import { isOrdinary, seesAll } from '../core/roles.js';
 
@@ -24,7 +24,7 @@ class SideNav extends Part {
     const folded = isOrdinary() && !this.unfolded;
     const shown = navigation().filter(({ name, daily }) => !folded || daily || name === at);
     return html`
-      <a class="brand" href=${isOrdinary() ? '#/home' : '#/overview'} aria-label="Stoker, first screen">${brandMark()}<b>Stoker</b></a>
+      <a class="brand" href=${isOrdinary() ? '#/home' : '#/overview'} aria-label="Stoker, first screen"><b>Stoker</b></a>
       <nav aria-label="Screens">${shown.map(({ name, title, key }) => html`
         <a class="nav-link" href=${`#/${name}`} title=${`${title} (g ${key})`}
           aria-current=${at === name ? 'page' : nothing}>${icon(name)}<span>${title}</span>${this.badge(name)}</a>`)}

@@ -1,7 +1,6 @@
 import { Part, Watch, html } from '../core/part.js';
 import { session, signIn } from '../core/session.js';
 import { findProvider, redirectTo } from '../core/oidc.js';
-import { brandMark } from './icons.js';
 
 // Shown instead of a screen to who has not signed in.
 class SignIn extends Part {
@@ -16,7 +15,7 @@ class SignIn extends Part {
   render() {
     const problem = session.problem ?? this.problem;
     return html`<section class="panel stack sign-in" aria-labelledby="sign-in">
-      <div class="brand">${brandMark()}<h1 id="sign-in">Sign in to Stoker</h1></div>
+      <div class="brand"><h1 id="sign-in">Sign in to Stoker</h1></div>
       ${this.provider ? html`<button class="primary" data-issuer @click=${() => redirectTo(this.provider)}>Sign in at ${new URL(this.provider.issuer).host}</button>` : ''}
       <p class="hint">${this.provider ? 'Or run' : 'Run'} <code>stoker dashboard</code> in a terminal and open its link, or paste a token.</p>
       <form class="stack" @submit=${this.send}>

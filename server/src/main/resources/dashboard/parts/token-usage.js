@@ -4,10 +4,7 @@ import { get } from '../core/api.js';
 import { count, trim } from '../core/format.js';
 import { empty, problemMark } from './marks.js';
 
-/**
- * @typedef {{key: string, user: string, model: string, requests: number, estimatedRequests: number, promptTokens: number,
- *   completionTokens: number, costDollars: ?number, gpuHoursPerMillionTokens: ?number, dollarsPerMillionTokens: ?number}} Item
- */
+/** @import { Item } from 'types/token-usage.js' */
 
 const MAX_ROWS = 100;
 

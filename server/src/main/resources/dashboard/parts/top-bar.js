@@ -74,8 +74,8 @@ class TopBar extends Part {
   submit(event) {
     event.preventDefault();
     const q = new FormData(event.target).get('q').trim();
-    if (/^\d+$/.test(q)) go('job', q);
-    else if (router.route.screen === 'jobs') refine({ q, at: '' });
+    if (/^\d+(_\d+)?$/.test(q)) go('job', q);
+    else if (router.route.screen === 'jobs') refine({ q });
     else go('jobs', '', { q });
     event.target.querySelector('input').blur();
   }

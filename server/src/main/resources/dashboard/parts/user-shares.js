@@ -1,10 +1,7 @@
 import { html } from '../core/part.js';
 import { detail, listing } from './table.js';
 
-/**
- * @typedef {{queue: string, user: string, realm: string, heldGpus: number, recentGpus: number,
- *   useRatio: number, rank: number, users: number}} UserShare
- */
+/** @import { UserShare } from 'types/user-shares.js' */
 
 /** @param {UserShare} share */
 const part = (share) => `${Math.round(100 * share.useRatio)} %`;

@@ -1,23 +1,21 @@
 import { get } from '../core/api.js';
 import { curve, hasSteps } from '../core/curves.js';
 import { Fresh, Part, Watch, html } from '../core/part.js';
-import { link, router } from '../core/router.js';
+import { link, router, filters } from '../core/router.js';
 import { empty, jobMark, problemMark } from '../parts/marks.js';
 import { table } from '../parts/table.js';
+import { metricMark, valuesText } from '../parts/job-words.js';
 import '../parts/line-chart.js';
 
-/**
- * @typedef {import('../core/curves.js').Point} Point
- * @typedef {{id: string, name: string, state: string, curves: Map<string, Point[]>}} Run
- */
+/** @import { Point, Run } from 'types/compare.js' */
 
 const COLOURS = ['curve-a', 'curve-b', 'curve-c', 'curve-d'];
 const MAX_RUNS = 2 * COLOURS.length;
 
-function chosenIds() {
-  const { route } = /** @type {{route?: {filters: Record<string, string>}}} */ (router);
-  return (route?.filters.jobs ?? '').split(',').filter((id) => /^\d+$/.test(id));
-}
+const chosenIds = () =>
+  String(filters().jobs)
+    .split(',')
+    .filter((id) => /^\d+$/.test(id));
 
 /** @param {string} id @param {AbortSignal} signal @returns {Promise<Run>} */
 async function read(id, signal) {
@@ -28,7 +26,8 @@ async function read(id, signal) {
   const curves = new Map(
     series.items.map((/** @type {{name: string, points: Point[]}} */ one) => [one.name, one.points]),
   );
-  return { id, name: job.metadata.name, state: job.status.state, curves };
+  const { task, name } = job.metadata;
+  return { id, name: `${task?.name ?? id} ${valuesText(task) || name}`, state: job.status.state, curves };
 }
 
 /** The metrics of several jobs, in one chart for each metric. */
@@ -51,18 +50,11 @@ class CompareScreen extends Part {
     const names = [...new Set(runs.flatMap((run) => [...run.curves.keys()]))].filter((name) => name !== 'step');
     /** @type {import('../parts/table.js').Column<Run>[]} */
     const columns = [
-      ['Job', (run) => html`<a class="name" href=${link('job', run.id)}>${run.id} ${run.name}</a>`],
+      ['Job', (run) => html`<a class="name" href=${link('job', run.id)}>${run.name}</a>`],
       ['State', (run) => jobMark(run.state)],
     ];
     for (const name of ['step', ...names])
-      columns.push([
-        name,
-        (run) =>
-          Number(run.curves.get(name)?.at(-1)?.value?.toPrecision(6) ?? NaN)
-            .toString()
-            .replace('NaN', '–'),
-        'num',
-      ]);
+      columns.push([name, (run) => metricMark(run.curves.get(name)?.at(-1)?.value), 'num']);
     return html`<div class="screen-head"><a class="muted" href="#/jobs">Jobs</a><span class="faint">/</span><h1>Compare</h1><span class="grow"></span>
         ${chosenIds().length > MAX_RUNS ? html`<span class="muted">The first ${MAX_RUNS} of ${chosenIds().length} jobs</span>` : ''}</div>
       ${problemMark(this.runs.problem)}
@@ -82,7 +74,7 @@ class CompareScreen extends Part {
     const source = (id) => curve(curves.get(id) ?? [], byStep);
     const series = runs.map((run, i) => ({
       name: run.id,
-      label: `${run.id} ${run.name}`,
+      label: run.name,
       colour: COLOURS[i % COLOURS.length],
       dashed: i >= COLOURS.length,
     }));

@@ -1,18 +1,17 @@
 import { html, nothing } from 'lit';
 import { get, query } from '../core/api.js';
-import { count, dollars, now, percent } from '../core/format.js';
+import { count, dollars, percent } from '../core/format.js';
 import { goodputOf } from '../core/history.js';
 import { live } from '../core/live.js';
-import { Fresh, Part, Watch } from '../core/part.js';
-import { router } from '../core/router.js';
-import { amount, dayStart, measured } from '../core/usage.js';
+import { Fresh, Part, Watch, polled } from '../core/part.js';
+import { router, filters } from '../core/router.js';
+import { amount, measured, PERIODS, periodStart } from '../core/usage.js';
 import { billingMap } from '../parts/billing-map.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { segments } from '../parts/segments.js';
 
 /** @import { Item, Report, Period, Cluster } from 'types/cost.js' */
 
-const HOUR_MILLIS = 3_600_000;
 const MAX_MAP_ROWS = 20;
 const MAX_TABLE_ROWS = 200;
 const GROUPS = [
@@ -33,26 +32,16 @@ const groupName = (item) => item.queue ?? item.user ?? (item.gpuType || 'no GPU'
 const periodKey = (item) => item.day ?? item.month ?? String(Date.parse(item.hour ?? ''));
 
 /**
- * Returns the columns up to now. Hours are those of UTC, as the history books them; days and months are local.
+ * Returns the columns up to now.
  * @param {string} step
  * @returns {Period[]}
  */
 function periods(step) {
-  const today = new Date(now());
-  const firstHour = dayStart();
-  const length = step === 'hour' ? 24 : step === 'day' ? 30 : 12;
-  /** @param {number} back */
-  const start = (back) => {
-    if (step === 'hour') return new Date(firstHour + (length - 1 - back) * HOUR_MILLIS);
-    return step === 'day'
-      ? new Date(today.getFullYear(), today.getMonth(), today.getDate() - back)
-      : new Date(today.getFullYear(), today.getMonth() - back);
-  };
   /** @param {number} number */
   const two = (number) => String(number).padStart(2, '0');
-  return Array.from({ length }, (_, i) => {
-    const at = start(length - 1 - i);
-    const span = { from: at.getTime(), until: start(length - 2 - i).getTime() };
+  return Array.from({ length: PERIODS[step] }, (_, i) => {
+    const at = periodStart(step, i);
+    const span = { from: at.getTime(), until: periodStart(step, i + 1).getTime() };
     const month = `${at.getFullYear()}-${two(at.getMonth() + 1)}`;
     if (step === 'hour')
       return { ...span, key: String(span.from), label: `${two(at.getHours())}:${two(at.getMinutes())}` };
@@ -85,19 +74,13 @@ class CostScreen extends Part {
     new Watch(this, router, 'route');
     this.asked = '';
     this.usage = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.read(signal), 5_000);
-    this.prices = new Fresh(
-      this,
-      (/** @type {AbortSignal} */ signal) => get('/api/v1/prices?limit=200', signal),
-      30_000,
-    );
+    this.prices = polled(this, '/api/v1/prices?limit=200', 30_000);
   }
 
   view() {
-    const { filters } = /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router))
-      .route;
     return {
-      by: (GROUPS.find(([key]) => key === filters.by) ?? GROUPS[0])[0],
-      step: (RANGES.find(([key]) => key === filters.step) ?? RANGES[0])[0],
+      by: (GROUPS.find(([key]) => key === filters().by) ?? GROUPS[0])[0],
+      step: (RANGES.find(([key]) => key === filters().step) ?? RANGES[0])[0],
     };
   }
 

@@ -1,13 +1,14 @@
 import { Part, Watch, Fresh, html } from '../core/part.js';
 import { live, addEvents } from '../core/live.js';
 import { get } from '../core/api.js';
-import { refine, router, link } from '../core/router.js';
+import { router, link } from '../core/router.js';
 import { clearFault } from '../core/actions.js';
 import { count, duration, now } from '../core/format.js';
 import { faultKind } from '../core/states.js';
 import { clockMark, empty, problemMark } from '../parts/marks.js';
 import { mayOperate } from '../core/roles.js';
 import { simulates } from '../core/fleet.js';
+import { segments } from '../parts/segments.js';
 import '../parts/fault-lanes.js';
 import '../parts/fault-form.js';
 import '../parts/event-list.js';
@@ -39,13 +40,12 @@ class FaultsScreen extends Part {
     const after = now() - minutes * 60_000;
     const inside = faults.filter((f) => !f.status.closedAt || Date.parse(f.status.closedAt) > after);
     return html`<div class="screen-head"><h1>Faults</h1>
-        <div class="segments" role="group" aria-label="Window">${WINDOWS.map(([m, label]) => html`<button
-          aria-pressed=${m === minutes ? 'true' : 'false'} @click=${() => refine({ minutes: m })}>${label}</button>`)}</div>
+        ${segments('Window', 'minutes', WINDOWS, minutes)}
         <span class="grow"></span>${this.numbers(inside)}</div>
       ${problemMark(this.past.problem)}
       <div class="stack">
         <section class="panel"><header><h2>Timeline</h2><span class="grow"></span>
-          <span class="lane-key"><i class="fault-bar open"></i>open <i class="fault-bar over"></i>recovered ${simulates() ? html`<i class="fault-bar over injected"></i>injected` : ''}</span></header>
+          <span class="lane-key"><i class="fault-bar open"></i>open <i class="fault-bar over"></i>closed ${simulates() ? html`<i class="fault-bar over injected"></i>injected` : ''}</span></header>
           <div class="body"><fault-lanes .faults=${faults} .minutes=${minutes}></fault-lanes></div></section>
         ${mayOperate() && simulates() ? html`<section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
           <div class="body"><fault-form></fault-form></div></section>` : ''}
@@ -63,7 +63,7 @@ class FaultsScreen extends Part {
     const times = faults.filter((f) => f.status.closedAt).map((f) => f.status.openSeconds).sort((a, b) => a - b);
     const at = (share) => times[Math.min(times.length - 1, Math.floor(times.length * share))];
     return html`<dl class="brief"><div><dt>in window</dt><dd>${faults.length}</dd></div><div><dt>open</dt><dd data-stat="open-faults">${open}</dd></div>
-      <div><dt>recovery median</dt><dd>${duration(at(.5))}</dd></div><div><dt>p95</dt><dd>${duration(at(.95))}</dd></div></dl>`;
+      <div><dt>median time open</dt><dd>${duration(at(.5))}</dd></div><div><dt>p95</dt><dd>${duration(at(.95))}</dd></div></dl>`;
   }
 
   table(faults) {

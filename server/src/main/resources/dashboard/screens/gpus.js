@@ -1,4 +1,4 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, Watch, Fresh, html, polled } from '../core/part.js';
 import { live } from '../core/live.js';
 import { get, query } from '../core/api.js';
 import { refine, router, go } from '../core/router.js';
@@ -9,6 +9,7 @@ import { sequentialCss } from '../core/colour.js';
 import { empty, problemMark } from '../parts/marks.js';
 import { gpuTable } from '../parts/gpu-table.js';
 import { gpuGrid } from '../parts/gpu-grid.js';
+import { segments } from '../parts/segments.js';
 import '../parts/free-gpus.js';
 import '../parts/gpu-heatmap.js';
 
@@ -23,36 +24,14 @@ class GpusScreen extends Part {
     super();
     new Watch(this, live, 'cluster', 'layout', 'heatmap');
     new Watch(this, router, 'route');
-    this.table = new Fresh(this, (signal) => (router.route.filters.view === 'table'
-      ? get(`/api/v1/gpus${query({ limit: TABLE_ROWS, state: router.route.filters.state, sort: 'name' })}`, signal) : Promise.resolve(undefined)), 1_500);
-    this.grid = new Fresh(this, (signal) => (this.wantsGrid()
-      ? get(`/api/v1/gpus${query({ limit: DETAILED_CELLS, sort: 'name' })}`, signal) : Promise.resolve(undefined)), 1_500);
+    this.table = polled(this, () => router.route.filters.view === 'table' && `/api/v1/gpus${query({ limit: TABLE_ROWS, state: router.route.filters.state, sort: 'name' })}`, 1_500);
+    this.grid = polled(this, () => this.wantsGrid() && `/api/v1/gpus?limit=${DETAILED_CELLS}&sort=name`, 1_500);
     this.known = new Fresh(this, (signal) => (this.wantsDetail() ? this.readDetail(signal) : Promise.resolve(undefined)), 1_500);
-    this.routed = () => {
-      this.table.refresh();
-      this.known.refresh();
-      this.grid.refresh();
-    };
-  }
-
-  connectedCallback() {
-    super.connectedCallback();
-    router.addEventListener('route', this.routed);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    router.removeEventListener('route', this.routed);
   }
 
   wantsGrid() {
     const { mode = 'state', view } = router.route.filters;
     return view !== 'table' && mode === 'state' && cellCount() > 0 && cellCount() <= DETAILED_CELLS;
-  }
-
-  // The fleet's size comes with the stream, after the first requests.
-  willUpdate() {
-    if (this.wantsGrid() && !this.grid.value && !this.grid.busy && !this.grid.problem) this.grid.refresh();
   }
 
   // The stream brings states and load; jobs and temperatures are read where they are shown.
@@ -84,11 +63,8 @@ class GpusScreen extends Part {
     const mode = filters.mode ?? 'state';
     const asTable = filters.view === 'table';
     return html`<div class="screen-head"><h1>GPUs</h1>
-        <div class="segments" role="group" aria-label="Colour by">${MODES.map(([key, label]) => html`<button
-          aria-pressed=${mode === key ? 'true' : 'false'} ?disabled=${asTable} @click=${() => refine({ mode: key })}>${label}</button>`)}</div>
-        <span class="grow"></span>
-        <div class="segments" role="group" aria-label="View"><button aria-pressed=${asTable ? 'false' : 'true'} @click=${() => refine({ view: '' })}>Map</button>
-          <button aria-pressed=${asTable ? 'true' : 'false'} @click=${() => refine({ view: 'table' })}>Table</button></div></div>
+        ${asTable ? '' : segments('Colour by', 'mode', MODES, mode)}
+        <span class="grow"></span>${segments('View', 'view', [['', 'Map'], ['table', 'Table']], asTable ? 'table' : '')}</div>
       <div class="stack">
         <free-gpus></free-gpus>
         <section class="panel"><div class="body">${this.legend(filters, mode)}${asTable ? '' : this.map(filters, mode)}</div>${asTable ? this.rows() : ''}</section>

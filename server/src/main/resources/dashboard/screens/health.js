@@ -1,7 +1,6 @@
 // Health from the cluster down to one GPU: which racks and nodes are at risk, and on what evidence.
-import { Part, Watch, Fresh, html, nothing } from '../core/part.js';
-import { get } from '../core/api.js';
-import { link, router } from '../core/router.js';
+import { Part, Watch, html, nothing, polled } from '../core/part.js';
+import { link, router, filters } from '../core/router.js';
 import { count, percent, trim } from '../core/format.js';
 import { agoMark, empty, problemMark } from '../parts/marks.js';
 
@@ -33,26 +32,15 @@ const chance = (ratio) => (ratio === null ? '–' : percent(ratio, 1));
 /** @param {string} name */
 const nodeLink = (name) => html`<a class="mono" href=${link('health', '', { open: name })}>${name}</a> `;
 
-const opened = () => new URLSearchParams(location.hash.split('?')[1]).get('open');
+const opened = () => filters().open;
 
 class HealthScreen extends Part {
   constructor() {
     super();
     new Watch(this, router, 'route');
-    this.health = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/health', signal), 2_000);
-    this.racks = new Fresh(
-      this,
-      (/** @type {AbortSignal} */ signal) => get(`/api/v1/health/racks?limit=${MAX_RACKS}`, signal),
-      5_000,
-    );
-    this.node = new Fresh(
-      this,
-      async (/** @type {AbortSignal} */ signal) => {
-        const name = opened();
-        return name ? get(`/api/v1/health/nodes/${encodeURIComponent(name)}`, signal) : undefined;
-      },
-      2_000,
-    );
+    this.health = polled(this, '/api/v1/health', 2_000);
+    this.racks = polled(this, `/api/v1/health/racks?limit=${MAX_RACKS}`, 5_000);
+    this.node = polled(this, () => opened() && `/api/v1/health/nodes/${encodeURIComponent(opened())}`, 2_000);
   }
 
   render() {

@@ -1,6 +1,6 @@
-import { get, query } from '../core/api.js';
-import { duration } from '../core/format.js';
-import { Fresh, Part, html, nothing } from '../core/part.js';
+import { query } from '../core/api.js';
+import { duration, localTimes } from '../core/format.js';
+import { Part, html, nothing, polled } from '../core/part.js';
 import { maySubmit, myName, within } from '../core/roles.js';
 import { link } from '../core/router.js';
 import { lossMark, requestText, startText, stepText, timeLeftMark } from '../parts/job-words.js';
@@ -11,13 +11,8 @@ import { useColumns } from '../parts/queue-columns.js';
 import { detail, listing, table } from '../parts/table.js';
 import '../parts/free-gpus.js';
 
-/**
- * @typedef {{metadata: {id: number, name: string}, spec: {user: string, queue: string, realm: string, time: {limitSeconds: ?number}},
- *   status: {state: string, display: string, request: string, attempt: number, retries: number, runSeconds: number,
- *   startedAt: ?string, finishedAt: ?string, message: ?string, reason: ?{message: string}, estimate: ?{p50: ?string},
- *   tasks: ?{failed: number}, progress: ?import('../parts/job-words.js').Progress}}} Job
- * @typedef {import('../parts/table.js').Column<Job>} Column
- */
+/** @import { Job, Column } from 'types/home.js' */
+/** @import { Queue } from 'types/queue-columns.js' */
 
 const STATUS =
   'state display request attempt retries runSeconds startedAt finishedAt message reason estimate tasks progress';
@@ -27,7 +22,7 @@ const FIELDS = ['metadata,spec.user,spec.queue,spec.realm,spec.time', ...STATUS.
 function title(job) {
   const { metadata, status } = job;
   return html`<a class="name" href=${link('job', String(metadata.id))}><span class="muted">${metadata.id}</span> ${metadata.name}</a>
-    ${detail(status.tasks && taskCounts(job))}${detail(status.reason?.message ?? status.message)}${lastError(job)}`;
+    ${detail(status.tasks && taskCounts(job))}${detail(localTimes(status.reason?.message ?? status.message))}${lastError(job)}`;
 }
 
 /** @type {Column[]} */
@@ -54,16 +49,16 @@ const ACTIVE = [
 const ENDED = [...COMMON, ['Ended', ({ status }) => dateMark(status.finishedAt), 'num']];
 
 /** @param {HomeScreen} host @param {string} path */
-const fresh = (host, path) =>
-  new Fresh(host, (/** @type {AbortSignal} */ signal) => get(`/api/v1/${path}`, signal), 2_000);
+const fresh = (host, path) => polled(host, `/api/v1/${path}`, 2_000);
 
-/** @param {string} state @param {number} limit */
-const ownJobs = (state, limit) => `jobs${query({ user: myName(), state, withoutTasks: true, limit, fields: FIELDS })}`;
+/** @param {string} state @param {string} sort @param {number} limit */
+const ownJobs = (state, sort, limit) =>
+  `jobs${query({ user: myName(), state, sort, withoutTasks: true, limit, fields: FIELDS })}`;
 
 /** Where an ordinary user begins: free GPUs, their jobs, and the quota and budget of their queues. */
 class HomeScreen extends Part {
-  active = fresh(this, ownJobs('active', 20));
-  ended = fresh(this, ownJobs('finished', 5));
+  active = fresh(this, ownJobs('active', 'activity', 20));
+  ended = fresh(this, ownJobs('finished', '-status.finishedAt', 5));
   users = fresh(this, `users${query({ q: myName() })}`);
   queues = fresh(this, 'queues?limit=1000');
 
@@ -81,7 +76,7 @@ class HomeScreen extends Part {
 
   /** The user's queues, and those above them, whose limits bind too. */
   quota() {
-    /** @type {import('../parts/queue-columns.js').Queue[]} */
+    /** @type {Queue[]} */
     const all = this.queues.value?.items ?? [];
     const me = this.users.value?.items.find((/** @type {{name: string}} */ user) => user.name === myName());
     /** @type {string[]} */

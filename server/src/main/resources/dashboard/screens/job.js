@@ -1,23 +1,23 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, html, polled } from '../core/part.js';
 import { live } from '../core/live.js';
-import { get } from '../core/api.js';
+import { query, submit } from '../core/api.js';
 import { onJobs } from '../core/actions.js';
-import { link } from '../core/router.js';
+import { link, go } from '../core/router.js';
 import { isLive } from '../core/states.js';
-import { bytes, dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
+import { bytes, dollars, duration, gpusOfMilli, mib, plural, trim, localTimes, quoted } from '../core/format.js';
 import { clockMark, dateMark, jobMark, problemMark, realmMark, warningMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
 import { fold } from '../parts/job-panel.js';
-import { lossMark, requestText, timeLeftMark } from '../parts/job-words.js';
+import { lossMark, requestText, timeLeftMark, valuesText } from '../parts/job-words.js';
 import { hasFailed, lastError } from '../parts/last-error.js';
 import { advice } from '../parts/advice.js';
 import { shareLine } from '../parts/user-shares.js';
 import { taskCounts } from '../parts/job-row.js';
-import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
+import { mayChange, mayReadFiles, mayReadLog, mayRelease, asUser, myName } from '../core/roles.js';
 import { lossName } from '../core/curves.js';
 import { priorityName } from '../core/admission.js';
 import { amount, measured } from '../core/usage.js';
-import { keyed } from 'lit/directives/keyed.js';
+import { attempt } from '../core/says.js';
 import '../parts/job-console.js';
 import '../parts/job-outputs.js';
 import '../parts/job-tasks.js';
@@ -51,26 +51,26 @@ class JobScreen extends Part {
 
   constructor() {
     super();
-    new Watch(this, live, 'job', 'cluster');
-    this.once = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}`, signal), 3_000);
-    this.why = new Fresh(this, async (signal) => (this.job()?.status.finishedAt ? undefined : get(`/api/v1/jobs/${this.jobId}/why`, signal)), 2_000);
-    this.past = new Fresh(this, async (signal) => (await get(`/api/v1/jobs/${this.jobId}/events?limit=200`, signal)).items.reverse(), 2_000);
+    // The stream only says when to read again, so every number of the job comes from one reply.
+    this.once = polled(this, () => `/api/v1/jobs/${this.jobId}`, 2_000);
+    this.changed = () => { if (!this.once.busy) this.once.refresh(); };
+    this.why = polled(this, () => this.once.value && !this.once.value.status.finishedAt && `/api/v1/jobs/${this.jobId}/why`, 2_000);
+    this.past = polled(this, () => `/api/v1/jobs/${this.jobId}/events?limit=200`, 2_000);
   }
 
-  willUpdate(changed) {
-    // The stream calls a job removed once only the history has it; the first answer may be older than its end.
-    const moved = String(live.job?.removed) === String(this.jobId) && isLive(this.once.value?.status.state);
-    if (moved && !this.once.busy && !this.once.problem) this.once.refresh();
-    if (!changed.has('jobId') || changed.get('jobId') === undefined) return;
-    for (const part of [this.once, this.why, this.past]) {
-      part.value = undefined;
-      part.refresh();
-    }
+  connectedCallback() {
+    super.connectedCallback();
+    live.addEventListener('job', this.changed);
   }
 
-  // The stream's copy is the newest; the first answer bridges the time before it.
-  job() {
-    return live.job?.metadata && String(live.job.metadata.id) === String(this.jobId) ? live.job : this.once.value;
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    live.removeEventListener('job', this.changed);
+  }
+
+  // A requeue would overwrite what a completed job has made.
+  repeat({ metadata }) {
+    attempt('Submitted as a new job', async () => go('job', (await submit(`/api/v1/jobs${query(asUser())}`, { from: metadata.id })).metadata.id));
   }
 
   async act(verb, job) {
@@ -78,22 +78,19 @@ class JobScreen extends Part {
   }
 
   render() {
-    const job = this.job();
+    const job = this.once.value;
     if (!job) {
       return this.once.problem
         ? html`${problemMark(this.once.problem)}<p class="empty"><a class="quiet-link" href="#/jobs">Back to all jobs</a></p>`
         : html`<div class="empty">Reading job ${this.jobId}…</div>`;
     }
     const { status } = job;
-    // The stream does not report each step, so progress comes from the last poll.
-    const polled = isLive(status.state) ? this.once.value?.status : undefined;
-    const progress = polled?.progress ?? status.progress;
-    const protection = polled?.protection;
+    const { progress } = status;
+    const protection = isLive(status.state) && status.protection;
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
     const waits = status.state === 'PENDING';
     const change = isLive(status.state) && mayChange(job.spec) ? html`<job-update .job=${job}></job-update>` : '';
-    // Keyed, so that no part keeps the state of the job before.
-    return keyed(job.metadata.id, html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning && `Idle job: ${status.gpuUse.idleWarning}.`)}
+    return html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning && `Idle job: ${status.gpuUse.idleWarning}.`)}
       <div class="stack">${this.lead(job, progress)}
         ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
         ${waits ? html`<div class="job first">${this.whyPanel(job)}${change}</div>` : ''}
@@ -105,7 +102,7 @@ class JobScreen extends Part {
             ${fold('Details', this.summary(job))}
             ${ran ? fold('GPU, CPU and memory', html`<job-use .job=${job}></job-use>`) : ''}
             ${status.attempts?.length ? this.attempts(job) : ''}
-            ${fold('Events', html`<div class="body capped" tabindex="0"><event-list .events=${this.past.value} most="200"></event-list></div>`)}
+            ${fold('Events', html`<div class="body capped" tabindex="0"><event-list .events=${this.past.value?.items.toReversed()} most="200"></event-list></div>`)}
             ${replacementsPanel(status.attempts)}
           </div>
           <div class="stack">
@@ -115,7 +112,7 @@ class JobScreen extends Part {
               <p class="muted">Unsaved: ${protection.unsavedSteps === null ? '' : `${plural(protection.unsavedSteps, 'step')}, `}${duration(protection.unsavedSeconds)}</p>`) : ''}
             ${waits || !isLive(status.state) ? '' : html`${change}${this.whyPanel(job)}`}
           </div>
-        </div></div>`);
+        </div></div>`;
   }
 
   // What went wrong, then the few facts that apply in the job's state.
@@ -124,6 +121,7 @@ class JobScreen extends Part {
     const waits = status.state === 'PENDING';
     const failed = hasFailed(job);
     const { message } = status;
+    const { task } = job.metadata;
     return html`${failed ? html`<section class="problem" data-failure><p>${waits && !status.tasks ? `${plural(status.retries, 'attempt')} failed. ` : ''}${
         message || (status.tasks ? `${plural(status.tasks.failed, 'task')} failed.` : '')}</p>${lastError(job)}</section>` : ''}
       <section class="panel"><div class="body"><dl class="brief" data-lead>
@@ -132,6 +130,7 @@ class JobScreen extends Part {
         ${waits || !status.firstStartedAt ? fact('Waited', duration(status.waitSeconds)) : fact('Running time', duration(status.runSeconds))}
         ${status.finishedAt ? fact('Ended', clockMark(Date.parse(status.finishedAt))) : ''}
         ${status.tasks ? fact('Array', taskCounts(job)) : ''}
+        ${task ? fact('Task of', html`<a class="quiet-link" href=${link('job', task.arrayId)}>job ${task.arrayId}</a> ${valuesText(task)}`) : ''}
         ${fact('Request', requestText(status.request))}${status.nodes.length && !waits ? fact('Nodes', nodeLinks(status.nodes, LEAD_NODES)) : ''}
         ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
         ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
@@ -153,17 +152,20 @@ class JobScreen extends Part {
 
   head(job) {
     const { metadata, spec, status } = job;
+    const repeatable = mayChange(spec) && spec.user === myName() && !isManaged(job);
     const button = (verb, label, danger) => ((verb === 'release' ? mayRelease(job) : mayChange(spec))
       ? html`<button class=${danger ? 'danger' : ''} @click=${() => this.act(verb, job)}>${label}</button>` : '');
     return html`<div class="screen-head">
       <a class="muted" href="#/jobs" aria-label="All jobs">Jobs</a><span class="faint">/</span>
-      <h1><span class="mono muted">${metadata.id}</span> ${metadata.name}</h1>${jobMark(status.state, status.display)}
+      <h1><span class="mono muted">${metadata.task?.name ?? metadata.id}</span> ${metadata.name}</h1>${jobMark(status.state, status.display)}
       ${realmMark(spec.realm, status.virtual)}${status.flags.map((f) => html`<span class="badge why">${f.toLowerCase()}</span>`)}
       <span class="grow"></span>
       ${status.state === 'PENDING' ? (status.heldBy ? button('release', 'Release') : button('hold', 'Hold')) : ''}
       ${status.state === 'RUNNING' || status.state === 'SCHEDULED' ? button('requeue', 'Requeue') : ''}
       ${isLive(status.state) ? button('cancel', 'Cancel', true) : ''}
-      ${canRunAgain(job) ? button('requeue', status.tasks ? 'Run failed tasks again' : 'Run again') : ''}</div>`;
+      ${canRunAgain(job) ? button('requeue', status.tasks ? 'Run failed tasks again' : 'Run again') : ''}
+      ${repeatable && status.state === 'COMPLETED' && !status.tasks ? html`<button @click=${() => this.repeat(job)}>Run again</button>` : ''}
+      ${repeatable ? html`<a class="button" href=${link('submit', metadata.id, { as: 'yaml' })}>Submit a changed copy</a>` : ''}</div>`;
   }
 
   summary(job) {
@@ -172,7 +174,7 @@ class JobScreen extends Part {
     const labels = Object.entries(own).filter(([name]) => !name.startsWith('stoker/') && name !== 'stoker.io/worker-retries');
     return html`<div class="body"><dl class="facts">
       ${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
-      ${fact('Per worker', [spec.gpus.count && `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU`, spec.cpuMilli && `${trim(spec.cpuMilli / 1000, 3)} CPU`,
+      ${spec.roles.length ? fact('Roles', spec.roles.map((role) => `${role.workers} × ${role.name}`).join(', ')) : fact('Per worker', [spec.gpus.count && `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU`, spec.cpuMilli && `${trim(spec.cpuMilli / 1000, 3)} CPU`,
         spec.memoryMib && mib(spec.memoryMib)].filter(Boolean).join(', '))}
       ${fact('Waited', duration(status.waitSeconds))}
       ${fact('Retries', `${status.retries} of ${spec.retries.max} used${status.requeues ? `, ${plural(status.requeues, 'requeue')}` : ''}`)}
@@ -188,7 +190,7 @@ class JobScreen extends Part {
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
         ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}
       ${spec.image ? fact('Image', spec.image) : ''}
-      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt>${(spec.roles[0]?.program ? spec.roles : [{}]).map((role) => html`<dd class="mono">${role.name && `${role.name}: `}${workloadText(role.program?.workload ?? spec.workload)}</dd>`)}</div>` : ''}
+      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt>${(spec.roles[0]?.program ? spec.roles : [{}]).map((role) => html`<dd class="mono command">${role.name && `${role.name}: `}${workloadText(role.program?.workload ?? spec.workload)}</dd>`)}</div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
         <dd class="mono">stoker exec ${metadata.id}</dd><dd class="mono">stoker ssh ${metadata.id}</dd>${spec.ports.map((port, i) => forward(metadata.id, port, LOCAL_PORT + i))}</div>` : ''}
     </dl>${this.gpuTime(status.gpuSeconds)}</div>`;
@@ -208,19 +210,21 @@ class JobScreen extends Part {
     if (!why) return problemMark(this.why.problem);
     return html`<section class="panel why-panel"><header><h2>${job.status.state === 'PENDING' ? 'Why it waits' : 'Current status'}</h2><span class="grow"></span>
       ${why.primary ? whyMark({ code: why.primary.reason, message: why.primary.message }) : ''}</header><div class="body">
-      <p>${why.primary?.message ?? why.summary}</p>
-      ${why.position ? html`<p class="muted">Position ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall; waiting ${duration(why.waitingSeconds)} under the order “${why.policy.order}”.</p>` : ''}
+      <p>${localTimes(why.primary?.message ?? why.summary)}</p>
+      ${why.position ? html`<p class="muted">Position ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall, under the order “${why.policy.order}”.</p>` : ''}
       ${shareLine(why.userShare)}
       ${advice(why, true)}
-      ${why.history?.length ? html`<ul class="history">${why.history.map((h) => html`<li><span class="faint mono">${clockMark(Date.parse(h.time))}</span> ${h.message}</li>`)}</ul>` : ''}
+      ${why.history?.length ? html`<ul class="history">${why.history.map((h) => html`<li><span class="faint mono">${clockMark(Date.parse(h.time))}</span> ${localTimes(h.message)}</li>`)}</ul>` : ''}
       <p class="faint">In a terminal: <code class="mono">stoker why ${job.metadata.id}</code></p></div></section>`;
   }
 }
 customElements.define('job-screen', JobScreen);
 
-function canRunAgain({ metadata, spec, status: { state, tasks } }) {
-  const managed = 'stoker.io/service' in metadata.labels || spec.workload.executor === 'pods';
-  return !isLive(state) && state !== 'REJECTED' && !managed && (!tasks || tasks.succeeded + tasks.stopped < tasks.count);
+const isManaged = ({ metadata, spec }) => 'stoker.io/service' in metadata.labels || spec.workload.executor === 'pods';
+
+function canRunAgain(job) {
+  const { state, tasks } = job.status;
+  return !isLive(state) && state !== 'REJECTED' && !isManaged(job) && (tasks ? tasks.succeeded + tasks.stopped < tasks.count : state !== 'COMPLETED');
 }
 
 function forward(id, port, local) {
@@ -228,4 +232,4 @@ function forward(id, port, local) {
   return html`<dd><span class="mono">stoker port-forward ${id} ${local}:${port}</span>, then open <a class="quiet-link" href=${url} target="_blank" rel="noreferrer">${url}</a></dd>`;
 }
 
-const workloadText = (workload) => workload.text ?? (workload.argv ?? [workload.executor, ...Object.entries(workload.parameters).map(([k, v]) => `${k}=${v}`)]).join(' ');
+const workloadText = (workload) => workload.text ?? (workload.argv?.map(quoted) ?? [workload.executor, ...Object.entries(workload.parameters).map(([k, v]) => `${k}=${v}`)]).join(' ');

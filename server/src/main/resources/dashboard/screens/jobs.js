@@ -1,6 +1,6 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, Watch, html, polled } from '../core/part.js';
 import { live } from '../core/live.js';
-import { get, query } from '../core/api.js';
+import { query } from '../core/api.js';
 import { go, link, refine, router } from '../core/router.js';
 import { keys } from '../core/keys.js';
 import { onJobs } from '../core/actions.js';
@@ -9,10 +9,9 @@ import { isLive } from '../core/states.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { COLUMNS, jobRow } from '../parts/job-row.js';
 import { anonymous, mayChange, mayRelease, maySubmit, myName } from '../core/roles.js';
-import { dropdown, realmFilter } from '../parts/segments.js';
+import { dropdown, realmFilter, segments } from '../parts/segments.js';
 
 const PAGE = 50;
-const FIRST_PAGE = { token: '', before: 0, ended: false };
 const EVERYBODY = { user: '', all: 'users' };
 const REFRESH_MILLIS = 1_000;
 const SELDOM_MILLIS = 3_000; // when nothing changes, waiting times still grow
@@ -30,9 +29,8 @@ class JobsScreen extends Part {
     super();
     this.picked = new Set();
     this.cursor = -1;
-    this.pages = [FIRST_PAGE];
-    this.page = new Fresh(this, (signal) => this.read(signal), SELDOM_MILLIS);
-    this.queues = new Fresh(this, (signal) => get('/api/v1/queues?limit=500', signal), 10_000);
+    this.page = polled(this, listPath, SELDOM_MILLIS);
+    this.queues = polled(this, '/api/v1/queues?limit=500', 10_000);
     this.listeners = {
       next: () => this.step(1), previous: () => this.step(-1), select: () => this.pick(this.rows()[this.cursor]),
       open: () => { if (this.rows()[this.cursor]) go('job', this.rows()[this.cursor].metadata.id); },
@@ -40,9 +38,9 @@ class JobsScreen extends Part {
     new Watch(this, live, 'cluster');
     this.routed = () => {
       if (router.route.screen !== 'jobs') return;
-      if (openOnMine()) return;
-      this.pages = [FIRST_PAGE];
-      this.page.refresh();
+      openOnMine();
+      this.cursor = -1;
+      this.requestUpdate();
     };
     this.changed = () => this.soon();
   }
@@ -71,28 +69,6 @@ class JobsScreen extends Part {
     }, REFRESH_MILLIS);
   }
 
-  // Without a chosen state or order, active jobs come first, and ended ones follow on the same page.
-  async read(signal) {
-    const { q, state, queue, realm, sort, user, since, array } = router.route.filters;
-    const list = (more) => get(`/api/v1/jobs${query({ q, state, queue, realm, sort, user, since, array, withoutTasks: array ? '' : true, limit: PAGE, ...more })}`, signal);
-    const { token, before, ended } = this.pages.at(-1);
-    const pageOf = (items, last, total, inEnded) => ({
-      items, total, warning: last.warning, next: last.continue && { token: last.continue, before: before + items.length, ended: inEnded },
-    });
-    if (state || sort) {
-      const { items, metadata } = await list({ continue: token });
-      return pageOf(items, metadata, metadata.total, false);
-    }
-    const [active, past] = await Promise.all([
-      list({ state: 'active', ...(ended ? { limit: 1 } : { continue: token }) }), list({ state: 'finished', continue: ended ? token : '' })]);
-    const total = active.metadata.total + past.metadata.total;
-    if (ended) return pageOf(past.items, past.metadata, total, true);
-    if (active.metadata.continue) return pageOf(active.items, active.metadata, total, false);
-    // An ended job that still holds GPUs is in both lists.
-    const items = [...new Map([...active.items, ...past.items].map((job) => [job.metadata.id, job])).values()];
-    return pageOf(items, past.metadata, total - (active.items.length + past.items.length - items.length), true);
-  }
-
   rows() {
     return this.page.value?.items ?? [];
   }
@@ -116,18 +92,13 @@ class JobsScreen extends Part {
     }
   }
 
-  turn(next) {
-    this.pages = next ? [...this.pages, next] : this.pages.slice(0, -1);
-    this.cursor = -1;
-    this.page.refresh();
-  }
-
   render() {
+    // A tick that cannot be seen is forgotten.
+    for (const id of this.picked) if (!this.rows().some((job) => job.metadata.id === id)) this.picked.delete(id);
     const { filters } = router.route;
     return html`
       <div class="screen-head"><h1>Jobs</h1>
-        <div class="segments" role="group" aria-label="State">${VIEWS.map(([state, label]) => html`
-          <button aria-pressed=${(filters.state ?? '') === state ? 'true' : 'false'} @click=${() => refine({ state })}>${label}</button>`)}</div>
+        ${segments('State', 'state', VIEWS, filters.state ?? '')}
         <button data-mine aria-pressed=${filters.user === myName() ? 'true' : 'false'} title=${`Jobs of ${myName()}`}
           @click=${() => refine(filters.user === myName() ? EVERYBODY : { user: myName(), all: '' })}>Mine</button>
         <span class="grow"></span>
@@ -140,8 +111,8 @@ class JobsScreen extends Part {
         ${maySubmit() ? html`<a class="button primary" href="#/submit">Submit a job</a>` : ''}
       </div>
       ${problemMark(this.page.problem)}
-      ${warningMark(this.page.value?.warning)}
-      <section class="panel">${this.bulk()}<div class="table-wrap" tabindex="0">${this.table(filters)}</div>${this.pager()}</section>`;
+      ${warningMark(this.page.value?.metadata.warning)}
+      <section class="panel"><div class="table-wrap" tabindex="0">${this.table(filters)}</div>${this.pager()}${this.bulk()}</section>`;
   }
 
   bulk() {
@@ -162,7 +133,7 @@ class JobsScreen extends Part {
     const rows = this.rows();
     if (!this.page.value) return html`<div class="empty">${this.page.problem ? '' : 'Reading jobs…'}</div>`;
     if (!rows.length) return this.nothing(filters);
-    const sort = filters.sort ?? (filters.state ? '-metadata.id' : '');
+    const sort = filters.sort ?? '';
     return html`<table class="jobs"><colgroup>${Array.from({ length: COLUMNS.length + 1 }, () => html`<col>`)}</colgroup><thead><tr><th><span class="sr">Select</span></th>${COLUMNS.map((c) => {
       const sorted = sort.replace('-', '') === c.sort && c.sort;
       return html`<th class=${c.num ? 'num' : ''} aria-sort=${sorted ? (sort.startsWith('-') ? 'descending' : 'ascending') : 'none'}>
@@ -182,18 +153,25 @@ class JobsScreen extends Part {
   pager() {
     const list = this.page.value;
     if (!list) return '';
-    const first = this.pages.at(-1).before;
-    return html`<div class="pager"><span class="muted">${list.total ? `${count(first + 1)}–${count(first + this.rows().length)} of ${count(list.total)}` : 'none'}</span>
+    const { total } = list.metadata;
+    const page = pageNumber();
+    const first = (page - 1) * PAGE;
+    return html`<div class="pager"><span class="muted">${this.rows().length ? `${count(first + 1)}–${count(first + this.rows().length)} of ${count(total)}` : 'none'}</span>
       <span class="grow"></span>
-      <button class="small" ?disabled=${this.pages.length < 2} @click=${() => this.turn()}>Previous page</button>
-      <button class="small" ?disabled=${!list.next} @click=${() => this.turn(list.next)}>Next page</button></div>`;
+      <button class="small" ?disabled=${page < 2} @click=${() => refine({ page: page - 1 })}>Previous page</button>
+      <button class="small" ?disabled=${!list.metadata.continue} @click=${() => refine({ page: page + 1 })}>Next page</button></div>`;
   }
 }
 customElements.define('jobs-screen', JobsScreen);
 
 // An address without any filter means the user's own jobs.
 function openOnMine() {
-  const bare = !anonymous() && !Object.keys(router.route.filters).length;
-  if (bare) refine({ user: myName() });
-  return bare;
+  if (!anonymous() && !Object.keys(router.route.filters).length) refine({ user: myName() });
+}
+
+const pageNumber = () => Math.max(1, Number.parseInt(router.route.filters.page, 10) || 1);
+
+function listPath() {
+  const { q, state, queue, realm, sort = 'activity', user, since, array } = router.route.filters;
+  return `/api/v1/jobs${query({ q, state, queue, realm, sort, user, since, array, withoutTasks: array ? '' : true, limit: PAGE, offset: (pageNumber() - 1) * PAGE })}`;
 }

@@ -1,69 +1,57 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, Watch, html, polled } from '../core/part.js';
 import { live } from '../core/live.js';
-import { Fleet, MOST_LISTED, smallFleet } from '../core/fleet.js';
-import { get } from '../core/api.js';
+import { query } from '../core/api.js';
 import { link, refine, router } from '../core/router.js';
 import { drain, undrain } from '../core/actions.js';
 import { between, count, duration, mib, percent, trim, watts } from '../core/format.js';
-import { empty, nodeMark, ownerMark, realmMark, bar } from '../parts/marks.js';
+import { empty, nodeMark, ownerMark, realmMark, bar, problemMark, silenceText } from '../parts/marks.js';
 import { gpuTable } from '../parts/gpu-table.js';
 import { mayOperate } from '../core/roles.js';
-import { realmFilter } from '../parts/segments.js';
+import { realmFilter, segments } from '../parts/segments.js';
 import { detail, table } from '../parts/table.js';
 
 const CONTROLLERS = [
   ['Name', ({ metadata }) => metadata.name, 'name'], ['Role', ({ status }) => status.role], ['Address', ({ spec }) => spec.http, 'mono'],
   ['Entries behind', ({ status }) => count(status.entriesBehind), 'num'], ['Silent for', ({ status }) => duration(status.silentSeconds), 'num'],
 ];
-const VIEWS = [['', 'All'], ['up', 'Up'], ['suspect', 'Suspect'], ['lost', 'Lost'], ['drain', 'Drained']];
+const VIEWS = [['', 'All'], ['up', 'Up'], ['suspect', 'Suspect'], ['lost', 'Lost'], ['drained,draining', 'Drained']];
+const MOST_LISTED = 200;
 
 // All nodes with what they hold; a row opens to its GPUs and jobs.
 class NodesScreen extends Part {
   constructor() {
     super();
     new Watch(this, router, 'route');
-    this.fleet = new Fleet(this, () => router.route.filters.q);
-    this.gpus = new Fresh(this, (signal) => (router.route.filters.open
-      ? get(`/api/v1/nodes/${encodeURIComponent(router.route.filters.open)}/gpus`, signal) : Promise.resolve(undefined)), 1_000);
+    new Watch(this, live, 'cluster');
+    this.nodes = polled(this, () => {
+      const { q, state, realm } = router.route.filters;
+      return `/api/v1/nodes${query({ q, state, realm, sort: 'name', limit: MOST_LISTED })}`;
+    }, 1_500);
+    this.gpus = polled(this, () => router.route.filters.open && `/api/v1/nodes/${encodeURIComponent(router.route.filters.open)}/gpus`, 1_000);
   }
 
-  toggle(name) {
-    refine({ open: router.route.filters.open === name ? '' : name });
-    this.gpus.value = undefined;
-    this.gpus.refresh();
+  async act(verb, node) {
+    if (await verb(node)) this.nodes.refresh();
   }
 
   render() {
     const { filters } = router.route;
-    const known = this.fleet.nodes();
-    const all = known ?? [];
-    const q = (filters.q ?? '').toLowerCase();
-    const nodes = all.filter((n) => (!q || n.metadata.name.toLowerCase().includes(q) || n.spec.rack.includes(q))
-      && n.status.display.startsWith(filters.state ?? '') && (!filters.realm || n.spec.realm === filters.realm));
+    const { items: nodes, metadata } = this.nodes.value ?? {};
     return html`<div class="screen-head"><h1>Nodes</h1>
-        <div class="segments" role="group" aria-label="State">${VIEWS.map(([state, label]) => html`<button
-          aria-pressed=${(filters.state ?? '') === state ? 'true' : 'false'} @click=${() => refine({ state })}>${label}</button>`)}</div>
+        ${segments('State', 'state', VIEWS, filters.state ?? '')}
         <span class="grow"></span>
-        <input type="search" placeholder="Name or rack" aria-label="Filter nodes" .value=${filters.q ?? ''} @input=${(e) => this.seek(e.target.value)}>
+        <input type="search" placeholder="Name or rack" aria-label="Filter nodes" .value=${filters.q ?? ''} @input=${(e) => refine({ q: e.target.value })}>
         ${realmFilter(filters.realm)}</div>
-      <section class="panel">${nodes.length ? html`<div class="table-wrap" tabindex="0">${this.table(nodes.slice(0, MOST_LISTED), filters.open)}</div>
-        <div class="pager muted">${count(Math.min(nodes.length, MOST_LISTED))} of ${count(this.total(nodes))}${this.total(nodes) > MOST_LISTED ? ': narrow the filter to see others' : ''}</div>`
-        : this.nothing(known)}</section>
+      ${problemMark(this.nodes.problem)}
+      <section class="panel">${nodes?.length ? html`<div class="table-wrap" tabindex="0">${this.table(nodes, filters.open)}</div>
+        <div class="pager muted">${count(nodes.length)} of ${count(metadata.total)}${metadata.continue ? ': narrow the filter to see others' : ''}</div>`
+        : this.nothing(nodes)}</section>
       ${live.cluster?.controllers?.length ? html`<section class="panel note"><header><h2>Controllers</h2></header>${table(CONTROLLERS, live.cluster.controllers)}</section>` : ''}`;
-  }
-
-  seek(q) {
-    refine({ q });
-    if (!smallFleet()) this.fleet.refresh();
-  }
-
-  total(nodes) {
-    return smallFleet() ? nodes.length : this.fleet.found.value.metadata.total;
   }
 
   nothing(known) {
     if (!known) return empty('Reading nodes…', '');
-    if (live.cluster.nodes.total) return empty('No node matches', html`<a class="quiet-link" href=${link('nodes')}>Show all nodes</a>`);
+    if (live.cluster?.nodes.total) return empty('No node matches', html`<a class="quiet-link" href=${link('nodes')}>Show all nodes</a>`);
     return empty('No node has joined', html`Start one with <code>stoker agent</code>.`);
   }
 
@@ -77,8 +65,8 @@ class NodesScreen extends Part {
     const { metadata, spec, status } = node;
     const { total, allocated, idle, faulted } = status.gpus;
     return html`<tr data-node=${metadata.name}>
-      <td><button class="plain small name mono" aria-expanded=${open ? 'true' : 'false'} @click=${() => this.toggle(metadata.name)}>${open ? '▾' : '▸'} ${metadata.name}</button> ${ownerMark(spec.owner)}</td>
-      <td>${nodeMark(node)}${detail((status.state === 'UP' && status.drainReason) || status.stateReason || status.drainReason)}</td>
+      <td><button class="plain small name mono" aria-expanded=${open ? 'true' : 'false'} @click=${() => refine({ open: open ? '' : metadata.name })}>${open ? '▾' : '▸'} ${metadata.name}</button> ${ownerMark(spec.owner)}</td>
+      <td>${nodeMark(node)}${detail(status.state === 'UP' ? status.drainReason || status.stateReason : silenceText(status))}</td>
       <td title=${`${allocated} allocated, ${idle} idle, ${faulted} faulted, ${total} in all`}><div class="gpu-use">
         ${bar(total ? status.gpus.heldMilli / (total * 1000) : 0, faulted ? 'warn' : undefined, `${allocated} of ${total} GPUs`)}<span>${allocated}/${total}${faulted ? ` ✖${faulted}` : ''}</span></div></td>
       <td class="muted">${types(spec)}${realmMark(spec.realm, status.gpus.virtual)}</td>
@@ -92,8 +80,8 @@ class NodesScreen extends Part {
       <td>${status.jobs.slice(0, 5).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 5 ? `+${status.jobs.length - 5}` : ''}</td>
       <td class="num muted" title=${status.stateSince}>${between(Date.parse(status.stateSince))}</td>
       <td class="row-actions">${!mayOperate() ? '' : status.drained
-        ? html`<button class="small" @click=${() => undrain(node)}>Undrain</button>`
-        : html`<button class="small" @click=${() => drain(node, '')}>Drain</button>`}</td></tr>`;
+        ? html`<button class="small" @click=${() => this.act(undrain, node)}>Undrain</button>`
+        : html`<button class="small" @click=${() => this.act(drain, node)}>Drain</button>`}</td></tr>`;
   }
 
   detail(node) {

@@ -1,4 +1,4 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, Watch, Fresh, html, polled } from '../core/part.js';
 import { live, addEvents } from '../core/live.js';
 import { recent } from '../core/history.js';
 import { cellRows, stateCounts, cellCount } from '../core/cells.js';
@@ -7,7 +7,7 @@ import { byName } from '../core/fleet.js';
 import { count, plural, percent, duration, watts, gpusOfMilli, rate } from '../core/format.js';
 import { link } from '../core/router.js';
 import { GPU_STATES } from '../core/states.js';
-import { amount, dayStart } from '../core/usage.js';
+import { amount, periodStart } from '../core/usage.js';
 import { clockMark, empty, spark, warningMark } from '../parts/marks.js';
 import { groupReasons } from '../parts/why-bars.js';
 import { timeRange } from '../parts/segments.js';
@@ -36,13 +36,11 @@ class OverviewScreen extends Part {
   constructor() {
     super();
     new Watch(this, live, 'cluster', 'nodes', 'events', 'layout');
-    this.waiting = new Fresh(this, (signal) => get(
-      '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', signal), 2_000);
-    this.active = new Fresh(this, (signal) => get(
-      '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', signal), 2_000);
-    this.failed = new Fresh(this, (signal) => get(`/api/v1/jobs?state=${FAILED}&withoutTasks=true&since=1d&limit=4`, signal), 10_000);
-    this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${new Date(dayStart()).toISOString()}`, signal), 60_000);
-    this.budgets = new Fresh(this, (signal) => get('/api/v1/power-budgets?limit=1000', signal), 30_000);
+    this.waiting = polled(this, '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', 2_000);
+    this.active = polled(this, '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', 2_000);
+    this.failed = polled(this, `/api/v1/jobs?state=${FAILED}&withoutTasks=true&since=1d&sort=-status.finishedAt&limit=4`, 10_000);
+    this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${periodStart('hour').toISOString()}`, signal), 60_000);
+    this.budgets = polled(this, '/api/v1/power-budgets?limit=1000', 30_000);
     this.past = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=400', signal)).items));
   }
 

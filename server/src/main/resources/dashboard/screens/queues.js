@@ -1,35 +1,36 @@
-import { Part, Fresh, html } from '../core/part.js';
-import { get } from '../core/api.js';
-import { addQueue, queueVerb } from '../core/actions.js';
+import { Part, html, polled } from '../core/part.js';
+import { put } from '../core/api.js';
+import { queueVerb } from '../core/actions.js';
 import { duration } from '../core/format.js';
-import { filled } from '../parts/fields.js';
+import { send } from '../parts/fields.js';
 import { empty } from '../parts/marks.js';
 import { RULE_COLUMNS, useColumns } from '../parts/queue-columns.js';
 import { filledColumns, listing, table } from '../parts/table.js';
 import { sharesPanel } from '../parts/user-shares.js';
 import { mayOperate, mayPause } from '../core/roles.js';
+import { tell } from '../core/says.js';
 
 // Each tenant's place: what it holds, what it waits for, and since when.
 class QueuesScreen extends Part {
   constructor() {
     super();
-    this.queues = new Fresh(this, (signal) => get('/api/v1/queues?limit=1000', signal), 2_000);
-    this.shares = new Fresh(this, (signal) => get('/api/v1/user-shares?limit=100', signal), 10_000);
-    this.policy = new Fresh(this, (signal) => get('/api/v1/policies', signal), 10_000);
+    this.queues = polled(this, '/api/v1/queues?limit=1000', 2_000);
+    this.shares = polled(this, '/api/v1/user-shares?limit=100', 10_000);
+    this.policy = polled(this, '/api/v1/policies', 10_000);
   }
 
   async act(name, verb) {
     if (await queueVerb(name, verb)) this.queues.refresh();
   }
 
-  async add(event) {
-    event.preventDefault();
+  add(event) {
     const form = event.target;
-    const { name, owns } = filled(form);
-    if (name && await addQueue(name, owns)) {
+    send(event, async ({ name, owns }) => {
+      await put(`/api/v1/queues/${encodeURIComponent(name ?? '')}?onlyNew=true`, { owns });
+      tell(`Queue ${name} added; jobs select it with “queue: ${name}”`);
       form.reset();
       this.queues.refresh();
-    }
+    });
   }
 
   render() {
@@ -41,8 +42,8 @@ class QueuesScreen extends Part {
           · <span title="policy lendUnassigned" data-lending>GPUs outside quotas are <b>${policy.lendUnassigned === 'on' ? 'lent' : 'not lent'}</b></span></span>` : ''}</div>
       <div class="stack"><section class="panel">${listing(this.queues, [...useColumns(queues), ['', (queue) => this.action(queue), 'row-actions']],
           empty('No queue yet', html`Operators add one with <code>stoker queue create</code>.`))}
-        ${mayOperate() ? html`<form class="pager" @submit=${this.add}><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue">
-          <input name="owns" maxlength="4096" placeholder="own nodes, such as n03" aria-label="Nodes that it owns">
+        ${mayOperate() ? html`<form class="pager" @submit=${this.add}><label><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue"></label>
+          <label><input name="owns" maxlength="4096" placeholder="own nodes, such as n03" aria-label="Nodes that it owns"></label>
           <button class="small">Add queue</button></form>` : ''}</section>
       ${queues.length ? html`<section class="panel"><header><h2>Members and limits</h2></header>${table(filledColumns(RULE_COLUMNS, queues), queues)}</section>` : ''}
       ${sharesPanel(this.shares)}</div>`;

@@ -2,8 +2,8 @@ import { post } from '../core/api.js';
 import { count, plural } from '../core/format.js';
 import { Part, html, nothing } from '../core/part.js';
 import { mayOperate } from '../core/roles.js';
-import { attempt } from '../core/says.js';
-import { choiceField, filled, textField } from '../parts/fields.js';
+import { tell } from '../core/says.js';
+import { choiceField, textField, send } from '../parts/fields.js';
 import { dateMark, empty } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing } from '../parts/table.js';
@@ -19,22 +19,21 @@ class ReservationsScreen extends Part {
   reservations = new ResourceList(this, 'reservations');
 
   /** @param {SubmitEvent} event */
-  async create(event) {
-    event.preventDefault();
+  create(event) {
     const form = /** @type {HTMLFormElement} */ (event.target);
-    const { start, gpus, nodes, users, queues, ...texts } = filled(form);
-    const body = {
-      ...texts,
-      start: start && new Date(start).toISOString(),
-      gpus: gpus && Number(gpus),
-      nodes: names(nodes),
-      users: names(users),
-      queues: names(queues),
-    };
-    if (await attempt(`${texts.name} created`, () => post('/api/v1/reservations', body))) {
+    send(event, async ({ start, gpus, nodes, users, queues, ...texts }) => {
+      const { status } = await post('/api/v1/reservations', {
+        ...texts,
+        start: start && new Date(start).toISOString(),
+        gpus: gpus && Number(gpus),
+        nodes: names(nodes),
+        users: names(users),
+        queues: names(queues),
+      });
+      tell(`${texts.name} created`, `It has ${plural(status.gpus, 'GPU')} on ${plural(status.nodes.length, 'node')}.`);
       form.reset();
       this.reservations.refresh();
-    }
+    });
   }
 
   render() {
@@ -82,7 +81,7 @@ class ReservationsScreen extends Part {
     return html`<form class="panel" @submit=${this.create}><header><h2>New reservation</h2></header><div class="body stack"><div class="fields wide">
       ${textField('name', 'Name')}${choiceField('kind', 'Kind', ['reservation', 'maintenance'])}
       <label class="field"><span>Start</span><input name="start" type="datetime-local" max="9999-01-01T00:00" required></label>${textField('duration', 'Duration', '2h')}${textField('note', 'Note')}
-      <label class="field"><span>GPUs</span><input name="gpus" type="number" min="1" max="1000000"></label>${textField('nodes', 'or nodes', '', 'with commas')}${textField('rack', 'or a rack')}
+      <label class="field"><span>GPUs, rounded up to whole nodes</span><input name="gpus" type="number" min="1" max="1000000"></label>${textField('nodes', 'or nodes', '', 'with commas')}${textField('rack', 'or a rack')}
       ${textField('users', 'For users', '', 'with commas')}${textField('queues', 'For queues', '', 'with commas')}</div>
       <div><button class="primary">Reserve</button></div></div></form>`;
   }

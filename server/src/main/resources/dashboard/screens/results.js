@@ -1,11 +1,11 @@
-import { call, get, post, query } from '../core/api.js';
+import { call, post, query } from '../core/api.js';
 import { follow } from '../core/download.js';
 import { bytes } from '../core/format.js';
-import { Fresh, Part, html, nothing } from '../core/part.js';
+import { Part, html, nothing, Watch, polled } from '../core/part.js';
 import { mayAdminister, mayOperate, myName } from '../core/roles.js';
-import { link } from '../core/router.js';
+import { link, filters, refine, router } from '../core/router.js';
 import { attempt, confirm } from '../core/says.js';
-import { dateMark, empty } from '../parts/marks.js';
+import { dateMark, empty, problemMark } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing, table } from '../parts/table.js';
 
@@ -13,7 +13,7 @@ import { detail, listing, table } from '../parts/table.js';
 
 /** @param {Result} result @param {string} [below] @param {number} [version] */
 const address = ({ name, owner }, below = '', version = undefined) =>
-  `/api/v1/results/${name}${below}${query({ owner, version })}`;
+  `/api/v1/results/${encodeURIComponent(name)}${below}${query({ owner, version })}`;
 
 /** @param {Result} result */
 const owns = ({ owner }) => owner === myName() || mayAdminister();
@@ -29,17 +29,12 @@ const provenance = ({ job, jobName, checkpoint, commit, namedInputs }) =>
 
 class ResultsScreen extends Part {
   results = new ResourceList(this, 'results');
-  /** @type {Result | undefined} */
-  chosen = undefined;
-  opened = new Fresh(
-    this,
-    async (/** @type {AbortSignal} */ signal) => (this.chosen ? get(address(this.chosen), signal) : null),
-    5_000,
-  );
+  route = new Watch(this, router, 'route');
+  opened = polled(this, () => filters().name && address(filters()), 5_000);
 
   /** @param {Result | undefined} result */
   open(result) {
-    this.chosen = result;
+    refine({ name: result?.name, owner: result?.owner });
     this.results.refresh();
     this.opened.refresh();
   }
@@ -100,7 +95,7 @@ class ResultsScreen extends Part {
         'row-actions',
       ],
     ];
-    return html`<section class="panel"><header><h2>${result.owner}/${result.name}</h2></header>
+    return html`<section class="panel note"><header><h2>${result.owner}/${result.name}</h2></header>
       ${owns(result) ? this.sharing(result) : nothing}${table(columns, result.versions)}</section>`;
   }
 
@@ -119,7 +114,7 @@ class ResultsScreen extends Part {
     const none = empty('No named results', html`Name one with <code>stoker result save JOB NAME</code>.`);
     return html`<div class="screen-head"><h1>Results</h1><span class="grow"></span>${this.results.searchField()}</div>
       <section class="panel">${listing(this.results, columns, none)}</section>
-      ${this.chosen && this.opened.value ? this.versions(this.opened.value) : nothing}`;
+      ${this.opened.value ? this.versions(this.opened.value) : problemMark(this.opened.problem)}`;
   }
 }
 customElements.define('results-screen', ResultsScreen);

@@ -1,14 +1,18 @@
 // Services: how many replicas each has, why, and what keeps it from being ready.
-import { Part, Watch, Fresh, html, nothing } from '../core/part.js';
-import { call, get, post } from '../core/api.js';
-import { link, router } from '../core/router.js';
-import { attempt, confirm } from '../core/says.js';
+import { Part, Watch, html, nothing, polled } from '../core/part.js';
+import { call, post } from '../core/api.js';
+import { link, router, filters } from '../core/router.js';
+import { attempt, confirm, tell } from '../core/says.js';
 import { count, duration, trim } from '../core/format.js';
 import { agoMark, bar, clockMark, empty, problemMark, realmMark } from '../parts/marks.js';
 import { mayChange } from '../core/roles.js';
+import { keyed } from 'lit/directives/keyed.js';
+import { send } from '../parts/fields.js';
+import { table } from '../parts/table.js';
 import '../parts/token-usage.js';
 
 /** @import { Scaling, Replica, Decision, Service } from 'types/services.js' */
+/** @import { Column } from '../parts/table.js' */
 
 /** @type {Record<string, [string, string]>} tone and shape of each state and phase */
 const LOOKS = {
@@ -46,44 +50,70 @@ const scaling = ({ min, max, metric, target }) =>
 /** @param {Service} service */
 const path = (service) => `/api/v1/services/${encodeURIComponent(service.metadata.name)}`;
 
+/** @type {Column<Service>[]} */
+const SERVICES = [
+  [
+    'Service',
+    ({ metadata: { name }, spec }) =>
+      html`<a class="name" href=${link('services', '', { open: name })}>${name}</a> ${realmMark(spec.job.realm)}`,
+  ],
+  ['State', ({ status }) => stateMark(status.state)],
+  [
+    'Replicas',
+    ({ spec, status }) =>
+      bar(
+        status.ready / Math.max(1, spec.replicas.max),
+        undefined,
+        `${status.ready} of at most ${spec.replicas.max} replicas`,
+      ),
+  ],
+  ['Ready', ({ status }) => `${count(status.ready)} / ${count(status.desired)}`, 'num'],
+  ['Scaling', ({ spec }) => scaling(spec.replicas)],
+  ['Revision', ({ status }) => status.revision, 'num'],
+  ['Queue', ({ spec }) => spec.job.queue],
+  ['Message', ({ status }) => status.message, 'muted'],
+];
+
+/** @type {Column<Replica>[]} */
+const REPLICAS = [
+  ['Job', (one) => html`<a href=${link('job', String(one.job))}>${one.job}</a>`],
+  ['Phase', (one) => stateMark(one.phase)],
+  ['Since', (one) => agoMark(Date.parse(one.since))],
+  ['Revision', (one) => one.revision, 'num'],
+  ['Node', (one) => one.node ?? '–', 'mono'],
+  ['Address', (one) => one.address ?? '–', 'mono'],
+  ['Message', (one) => one.message, 'muted'],
+];
+
+/** @type {Column<Decision>[]} */
+const DECISIONS = [
+  ['Time', (one) => clockMark(Date.parse(one.at)), 'mono'],
+  ['Replicas', (one) => `${one.from} → ${one.to}`, 'one-line'],
+  ['Trigger', (one) => one.trigger],
+  ['Reason', (one) => one.reason],
+];
+
 class ServicesScreen extends Part {
   constructor() {
     super();
     new Watch(this, router, 'route');
-    this.services = new Fresh(
-      this,
-      (/** @type {AbortSignal} */ signal) => get('/api/v1/services?limit=1000', signal),
-      1_000,
-    );
-    this.gateways = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/gateways', signal), 10_000);
+    this.services = polled(this, '/api/v1/services?limit=1000', 1_000);
+    this.gateways = polled(this, '/api/v1/gateways', 10_000);
   }
 
   render() {
     /** @type {Service[] | undefined} */
     const services = this.services.value?.items;
-    const wanted = new URLSearchParams(location.hash.split('?')[1]).get('open');
-    const open = services?.find((one) => one.metadata.name === wanted) ?? services?.[0];
+    const wanted = filters().open;
+    const open = services?.find((one) => !wanted || one.metadata.name === wanted);
     const none = services
       ? empty('No service yet', html`Submit a file with <code>kind: Service</code>.`)
       : html`<div class="empty">Reading services…</div>`;
     return html`<div class="screen-head"><h1>Services</h1></div>
       ${problemMark(this.services.problem)}
       <div class="stack">
-        <section class="panel">${services?.length ? html`<div class="table-wrap capped" tabindex="0">${this.table(services)}</div>` : none}</section>
-        ${open ? this.details(open) : nothing}</div>`;
-  }
-
-  /** @param {Service[]} services */
-  table(services) {
-    return html`<table><thead><tr><th>Service</th><th>State</th><th>Replicas</th><th class="num">Ready</th><th>Scaling</th>
-      <th class="num">Revision</th><th>Queue</th><th>Message</th></tr></thead><tbody>${services.map(
-        ({ metadata, spec, status }) => html`<tr data-service=${metadata.name}>
-        <td><a class="name" href=${link('services', '', { open: metadata.name })}>${metadata.name}</a> ${realmMark(spec.job.realm)}</td>
-        <td>${stateMark(status.state)}</td>
-        <td>${bar(status.ready / Math.max(1, spec.replicas.max), undefined, `${status.ready} of at most ${spec.replicas.max} replicas`)}</td>
-        <td class="num">${count(status.ready)} / ${count(status.desired)}</td><td class="one-line">${scaling(spec.replicas)}</td>
-        <td class="num">${status.revision}</td><td>${spec.job.queue}</td><td class="clip muted" title=${status.message}>${status.message}</td></tr>`,
-      )}</tbody></table>`;
+        <section class="panel">${services?.length ? table(SERVICES, services) : none}</section>
+        ${open ? keyed(open.metadata.name, this.details(open)) : nothing}</div>`;
   }
 
   /** @param {Service} service */
@@ -125,31 +155,10 @@ class ServicesScreen extends Part {
           <button class="small">Scale</button></form>`
             : nothing
         }</section>
-      <section class="panel"><header><h2>Replicas</h2></header>${status.replicas.length ? this.replicas(status.replicas) : empty('No replica', '')}</section>
+      <section class="panel"><header><h2>Replicas</h2></header>${status.replicas.length ? table(REPLICAS, status.replicas) : empty('No replica', '')}</section>
       ${spec.job.realm === 'simulated' ? nothing : html`<token-usage .service=${metadata.name}></token-usage>`}
       <section class="panel"><header><h2>Scaling decisions</h2></header>
-        ${status.decisions.length ? this.decisions(status.decisions) : empty('The number of replicas has not changed', '')}</section>`;
-  }
-
-  /** @param {Replica[]} replicas */
-  replicas(replicas) {
-    return html`<div class="table-wrap capped" tabindex="0"><table><thead><tr><th>Job</th><th>Phase</th><th>Since</th><th class="num">Revision</th><th>Node</th><th>Address</th><th>Message</th></tr></thead>
-      <tbody>${replicas.map(
-        (one) => html`<tr data-replica=${one.job}><td><a href=${link('job', String(one.job))}>${one.job}</a></td>
-        <td>${stateMark(one.phase)}</td><td>${agoMark(Date.parse(one.since))}</td><td class="num">${one.revision}</td>
-        <td class="mono">${one.node ?? '–'}</td><td class="mono">${one.address ?? '–'}</td><td class="clip muted" title=${one.message}>${one.message}</td></tr>`,
-      )}</tbody></table></div>`;
-  }
-
-  /** @param {Decision[]} decisions */
-  decisions(decisions) {
-    return html`<div class="table-wrap" tabindex="0"><table><thead><tr><th>Time</th><th>Replicas</th><th>Trigger</th><th>Reason</th></tr></thead>
-      <tbody>${decisions.map(
-        (
-          one,
-        ) => html`<tr><td class="mono">${clockMark(Date.parse(one.at))}</td><td class="one-line">${one.from} → ${one.to}</td>
-        <td><span class="badge">${one.trigger}</span></td><td>${one.reason}</td></tr>`,
-      )}</tbody></table></div>`;
+        ${status.decisions.length ? table(DECISIONS, status.decisions) : empty('The number of replicas has not changed', '')}</section>`;
   }
 
   /**
@@ -157,11 +166,8 @@ class ServicesScreen extends Part {
    * @param {Service} service
    */
   async scale(event, service) {
-    event.preventDefault();
-    const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
-    const bounds = { min: Number(form.get('min')), max: Number(form.get('max')) };
-    if (await attempt(`Service ${service.metadata.name} scaled`, () => post(`${path(service)}/scale`, bounds)))
-      this.services.refresh();
+    if (await send(event, ({ min, max }) => post(`${path(service)}/scale`, { min: Number(min), max: Number(max) })))
+      tell(`Service ${service.metadata.name} scaled`);
   }
 
   /** @param {Service} service */

@@ -1,4 +1,4 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, Watch, Fresh, html, polled } from '../core/part.js';
 import { live, addEvents } from '../core/live.js';
 import { get } from '../core/api.js';
 import { count } from '../core/format.js';
@@ -25,7 +25,7 @@ class SimulatorScreen extends Part {
   constructor() {
     super();
     new Watch(this, live, 'cluster', 'events');
-    this.simulation = new Fresh(this, (signal) => get('/api/v1/simulation', signal), 2_000);
+    this.simulation = polled(this, '/api/v1/simulation', 2_000);
     this.past = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=400', signal)).items));
   }
 

@@ -1,55 +1,63 @@
 import { html, nothing } from 'lit';
 import { live as bound } from 'lit/directives/live.js';
-import { call, get, query } from '../core/api.js';
+import { call, query, Problem, post, submit } from '../core/api.js';
 import { dollars, duration, mib, plural } from '../core/format.js';
 import { live } from '../core/live.js';
-import { Fresh, Part, Watch } from '../core/part.js';
-import { anonymous, chooseName, maySubmit, mayUse, myName } from '../core/roles.js';
-import { go, router } from '../core/router.js';
-import { tell } from '../core/says.js';
+import { Fresh, Part, Watch, polled } from '../core/part.js';
+import { anonymous, chooseName, maySubmit, mayUse, myName, asUser } from '../core/roles.js';
+import { go, router, filters } from '../core/router.js';
+import { tell, confirm } from '../core/says.js';
 import { advice } from '../parts/advice.js';
 import { empty, problemMark } from '../parts/marks.js';
 import { segments } from '../parts/segments.js';
 import { priorities, queueChoices } from '../core/admission.js';
 import { simulates } from '../core/fleet.js';
-import { choiceField, textField } from '../parts/fields.js';
+import { choiceField, textField, send } from '../parts/fields.js';
+
+/** @import { Rules } from 'types/admission.js' */
 
 const PAUSE_MILLIS = 500;
 const MAX_CHARACTERS = 65_536;
 
-/** Returns lines of NAME=VALUE as a map. */
-const pairs = (text = '') =>
-  text.trim() &&
-  Object.fromEntries(
-    text
-      .split('\n')
-      .filter((line) => line.trim())
-      .map((line) => {
-        const [name, ...value] = line.split('=');
-        return [name.trim(), value.length ? value.join('=') : null];
-      }),
-  );
+/** Returns lines of NAME=VALUE as a map. @param {string} field */
+function pairs(field, text = '') {
+  const lines = text.split('\n').filter((line) => line.trim());
+  const bare = lines.find((line) => !line.includes('='));
+  if (bare)
+    throw new Problem(400, {
+      title: 'A field is wrong',
+      errors: [{ pointer: `/${field}`, message: `expected NAME=value, found ${bare}` }],
+    });
+  return lines.length ? Object.fromEntries(lines.map((line) => line.trimStart().split(/\s*=(.*)/))) : '';
+}
 
-/**
- * Returns the form as a job file. Values are written as JSON, which is YAML too.
- * @param {Record<string, string>} values
- */
-function jobFile({ gpus, gpuType, workers, retries, limit, env, secrets, realm, ...texts }) {
+/** Returns the form as the keys of a job file. @param {Record<string, string>} values */
+function jobKeys({ gpus, gpuType, workers, retries, limit, env, secrets, realm, ...texts }) {
   const keys = {
     ...texts,
     gpus: gpuType ? `${gpuType}:${gpus}` : Number(gpus),
     workers: Number(workers),
     retries: retries && Number(retries),
     time: limit && { limit },
-    env: pairs(env),
-    secrets: pairs(secrets),
+    env: pairs('env', env),
+    secrets: pairs('secrets', secrets),
     realm: realm === 'real' ? '' : realm,
   };
-  return Object.entries(keys)
-    .filter(([, value]) => value || value === 0)
-    .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
-    .join('');
+  return Object.fromEntries(Object.entries(keys).filter(([, value]) => value || value === 0));
 }
+
+/** Values are written as JSON, which is YAML too. @param {Record<string, string>} values */
+function jobFile(values) {
+  try {
+    return Object.entries(jobKeys(values))
+      .map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`)
+      .join('');
+  } catch (problem) {
+    return `# Correct the form first. ${/** @type {Error} */ (problem).message}`;
+  }
+}
+
+const asYaml = () => filters().as === 'yaml';
 
 /** @param {{dollars: number | null, dollarsPerHour: number | null, seconds: number | null} | null} cost */
 const costs = (cost) => html`<div><dt>Cost per hour</dt><dd>${dollars(cost?.dollarsPerHour)}</dd></div>
@@ -76,17 +84,29 @@ class SubmitScreen extends Part {
     this.edited = undefined;
     /** @type {unknown} */
     this.refusal = undefined;
+    /** The job that this one repeats, if any. */
+    this.from = '';
     this.sending = false;
     this.timer = 0;
     this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => queueChoices(myName(), signal));
-    this.secrets = new Fresh(this, (/** @type {AbortSignal} */ signal) =>
-      get(`/api/v1/secrets${query({ user: anonymous() ? myName() : '' })}`, signal),
-    );
+    this.secrets = polled(this, `/api/v1/secrets${query(asUser())}`);
     this.estimate = new Fresh(
       this,
-      (/** @type {AbortSignal} */ signal) => this.send('/api/v1/estimates', signal),
+      async (/** @type {AbortSignal} */ signal) =>
+        this.values.realm ? call('POST', `/api/v1/estimates${query(asUser())}`, this.body(), signal) : undefined,
       30_000,
     );
+  }
+
+  /** The tab keeps what was typed, for each user and each repeated job. */
+  draftName() {
+    return `stoker-draft ${anonymous() ? '' : myName()} ${this.from}`;
+  }
+
+  connectedCallback() {
+    if (this.from) this.edited = `from: "${this.from}"\n# Add the keys that change, such as gpus: 2\n`;
+    Object.assign(this, JSON.parse(sessionStorage[this.draftName()] ?? '{}'));
+    super.connectedCallback();
   }
 
   disconnectedCallback() {
@@ -105,15 +125,12 @@ class SubmitScreen extends Part {
     }
   }
 
-  asYaml() {
-    return (
-      /** @type {{route: {filters: Record<string, string>}}} */ (/** @type {unknown} */ (router)).route.filters.as ===
-      'yaml'
-    );
+  file() {
+    return this.edited ?? jobFile(this.values);
   }
 
-  file() {
-    return (this.asYaml() ? this.edited : undefined) ?? jobFile(this.values);
+  body() {
+    return asYaml() ? this.file() : jobKeys(this.values);
   }
 
   /** @returns {string[]} */
@@ -122,18 +139,9 @@ class SubmitScreen extends Part {
     return [...(mayUse(defaultQueue) ? [''] : []), ...rules.keys()];
   }
 
-  /** @returns {import('../core/admission.js').Rules | undefined} */
+  /** @returns {Rules | undefined} */
   rules() {
     return this.queues.value?.rules.get(this.values.queue || this.queues.value.defaultQueue);
-  }
-
-  /**
-   * @param {string} path
-   * @param {AbortSignal} [signal]
-   */
-  async send(path, signal) {
-    if (!this.values.realm) return undefined;
-    return call('POST', `${path}${query({ user: anonymous() ? myName() : '' })}`, this.file(), signal);
   }
 
   /** @param {Event} event */
@@ -144,8 +152,12 @@ class SubmitScreen extends Part {
     else {
       this.values[name] = value;
       if (!priorities(this.rules()).includes(this.values.priority)) this.values.priority = '';
-      this.edited = undefined;
     }
+    this.changed();
+  }
+
+  changed() {
+    sessionStorage[this.draftName()] = JSON.stringify({ values: this.values, edited: this.edited });
     this.refusal = undefined;
     clearTimeout(this.timer);
     this.timer = window.setTimeout(() => this.estimate.refresh(), PAUSE_MILLIS);
@@ -157,17 +169,34 @@ class SubmitScreen extends Part {
     if (this.sending) return;
     this.sending = true;
     this.requestUpdate();
-    try {
-      const made = await this.send('/api/v1/jobs');
-      tell(`${made.kind} submitted`);
-      if (made.warnings?.length) tell('Warning', made.warnings.join('\n'), 'warn');
-      if (made.kind === 'Job') go('job', made.metadata.id);
-      else if (made.kind === 'Schedule') go('schedules');
-      else go(made.kind.includes('Service') ? 'services' : 'jobs');
-    } catch (problem) {
-      this.refusal = problem;
-    }
+    if (asYaml())
+      await this.create().catch((problem) => {
+        this.refusal = problem;
+      });
+    else await send(event, () => this.create());
     this.sending = false;
+    this.requestUpdate();
+  }
+
+  async create() {
+    const body = this.body();
+    const made = await submit(`/api/v1/jobs${query(asUser())}`, body, async () => {
+      const { kind, metadata, replaced } = await post(`/api/v1/jobs${query({ ...asUser(), dryRun: true })}`, body);
+      const text = `The ${kind === 'Schedule' ? 'schedule' : 'service'} ${metadata.name} exists. To keep it, choose another name.`;
+      return !replaced || confirm({ title: `Replace ${metadata.name}?`, text, yes: 'Replace' });
+    });
+    if (!made) return;
+    tell(`${made.kind} ${made.replaced ? 'replaced' : 'submitted'}`);
+    if (made.warnings?.length) tell('Warning', made.warnings.join('\n'), 'warn');
+    if (made.kind === 'Job') go('job', made.metadata.id);
+    else if (made.kind === 'Schedule') go('schedules');
+    else if (made.kind.includes('Service')) go('services', '', { open: made.metadata.name });
+    else go('workflows', made.metadata.id);
+  }
+
+  useForm() {
+    this.edited = undefined;
+    this.changed();
     this.requestUpdate();
   }
 
@@ -182,24 +211,25 @@ class SubmitScreen extends Part {
             ['', 'Form'],
             ['yaml', 'YAML'],
           ],
-          this.asYaml() ? 'yaml' : '',
+          asYaml() ? 'yaml' : '',
         )}</span></div>
-      <div class="job"><form class="panel" @input=${this.typed} @submit=${this.submit}><div class="body stack">
+      <form class="job" @input=${this.typed} @submit=${this.submit}><section class="panel"><div class="body stack">
         ${
-          this.asYaml()
+          asYaml()
             ? html`<textarea class="mono" name="file" rows="16" required maxlength=${MAX_CHARACTERS} spellcheck="false"
-          aria-label="Job file" ?disabled=${!this.values.realm} .value=${bound(this.file())}></textarea>`
+          aria-label="Job file" ?disabled=${!this.values.realm} .value=${bound(this.file())}></textarea>
+          ${this.edited === undefined || this.from ? nothing : html`<p><button type="button" class="small" @click=${this.useForm}>Replace with the form's values</button></p>`}`
             : this.form()
         }
-        ${problemMark(this.refusal)}
-        <div class="form">${
+        </div></section>
+      <section class="panel why-panel"><header><h2>Estimate</h2></header><div class="body" aria-live="polite">${this.refusal ? problemMark(this.refusal, true) : this.outlook()}</div>
+        <div class="body form">${
           anonymous()
             ? html`<label class="field"><span>User</span><input name="user" required pattern="[A-Za-z0-9._@\\-]{1,64}"
           title="1 to 64 letters, digits and . _ @ -" value=${myName()}></label>`
             : nothing
         }
-          <span class="grow"></span><button class="primary" ?disabled=${this.sending || !this.values.realm}>Submit</button></div></div></form>
-      <section class="panel why-panel" aria-live="polite"><header><h2>Estimate</h2></header><div class="body">${this.outlook()}</div></section></div>`;
+          <span class="grow"></span><button class="primary" ?disabled=${this.sending || !this.values.realm}>Submit</button></div></section></form>`;
   }
 
   form() {
@@ -231,7 +261,7 @@ class SubmitScreen extends Part {
   }
 
   outlook() {
-    if (this.estimate.problem) return problemMark(this.estimate.problem);
+    if (this.estimate.problem) return problemMark(this.estimate.problem, asYaml());
     const estimate = this.estimate.value;
     if (!estimate) return html`<p class="faint">Estimating…</p>`;
     const nodes = [...new Set(estimate.place.map((/** @type {{node: string}} */ worker) => worker.node))];

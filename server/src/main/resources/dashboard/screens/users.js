@@ -19,7 +19,7 @@ class UsersScreen extends Part {
 
   render() {
     return html`<div class="screen-head"><h1>Users</h1><span class="grow"></span>
-        ${mayOperate() ? this.users.searchField() : html`<span class="muted">Only operators see other users.</span>`}</div>
+        ${mayOperate() ? this.users.searchField() : html`<span class="muted">Only operators see the roles and tokens of others.</span>`}</div>
       <div class="stack"><section class="panel" data-users>${listing(this.users, this.userColumns(), empty('No users', ''))}</section>
         <section class="panel"><header><h2>Tokens and sign-ins</h2></header>${listing(this.tokens, this.tokenColumns(), empty('No tokens', ''))}</section></div>`;
   }
@@ -82,7 +82,11 @@ class UsersScreen extends Part {
         '',
         (token) =>
           offersRevoke(token)
-            ? this.tokens.button('Revoke', token.id, 'This token and the keys that it made stop at once.')
+            ? this.tokens.button(
+                'Revoke',
+                token.id,
+                `This token of ${token.user}, and the keys that it made, stop at once.`,
+              )
             : nothing,
         'row-actions',
       ],

@@ -1,14 +1,12 @@
 import { html, nothing } from 'lit';
-import { get, post } from '../core/api.js';
+import { post } from '../core/api.js';
 import { dollars, duration, percent, plural, trim } from '../core/format.js';
-import { Fresh, Part } from '../core/part.js';
+import { Part, polled } from '../core/part.js';
 import { seesAll } from '../core/roles.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
+import { choiceField, filled } from '../parts/fields.js';
 
-/**
- * @typedef {{key: string, label: string, unit: string, asItIs: number | null, changed: number | null, mayBeChance: boolean}} Measure
- * @typedef {{change: string, runs: number, basis: string, cutShort: boolean, measures: Measure[]}} Result
- */
+/** @import { Measure, Result } from 'types/whatif.js' */
 
 const POLICIES = [
   ['order', 'Order'],
@@ -42,8 +40,8 @@ function difference({ unit, asItIs, changed, mayBeChance }) {
 class WhatIfScreen extends Part {
   constructor() {
     super();
-    this.policy = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/policies', signal));
-    this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/queues?limit=500', signal));
+    this.policy = polled(this, '/api/v1/policies');
+    this.queues = polled(this, '/api/v1/queues?limit=500');
     /** @type {{running?: boolean, result?: Result, problem?: unknown}} */
     this.run = {};
   }
@@ -51,20 +49,18 @@ class WhatIfScreen extends Part {
   /** @param {SubmitEvent} event */
   async compare(event) {
     event.preventDefault();
-    const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
-    /** @param {string} name */
-    const text = (name) => String(form.get(name) ?? '').trim() || undefined;
-    /** @param {string} name */
-    const number = (name) => (text(name) ? Number(text(name)) : undefined);
+    const { addNodes, loseNode, queue, quotaGpus, forecast, ...policy } = filled(
+      /** @type {HTMLFormElement} */ (event.target),
+    );
     this.run = { running: true };
     this.requestUpdate();
     this.run = await post('/api/v1/what-if', {
-      policy: Object.fromEntries(POLICIES.map(([key]) => [key, text(key)])),
-      addNodes: number('addNodes'),
-      loseNode: text('loseNode'),
-      queue: text('queue'),
-      quotaGpus: number('quotaGpus'),
-      forecast: form.has('forecast'),
+      policy,
+      addNodes: addNodes && Number(addNodes),
+      loseNode,
+      queue,
+      quotaGpus: quotaGpus && Number(quotaGpus),
+      forecast: Boolean(forecast),
     }).then(
       (result) => ({ result }),
       (problem) => ({ problem }),
@@ -79,31 +75,25 @@ class WhatIfScreen extends Part {
     const queues = (this.queues.value?.items ?? []).map(
       (/** @type {{metadata: {name: string}}} */ one) => one.metadata.name,
     );
-    /** @type {(name: string, label: string, unchanged: string, choices: string[]) => unknown} */
-    const choice = (
-      name,
-      label,
-      unchanged,
-      choices,
-    ) => html`<label class="field"><span>${label}</span><select name=${name}>
-      <option value="">${unchanged}</option>${choices.map((one) => html`<option>${one}</option>`)}</select></label>`;
     return html`<div class="screen-head"><h1>What-if</h1><span class="badge simulated">forecast</span>
         <span class="muted">Runs a copy of the cluster until its work is done. Nothing is changed.</span></div>
       <div class="job"><form class="panel" @submit=${this.compare}><header><h2>Changes</h2></header><div class="body stack"><div class="fields">
-          ${policy ? POLICIES.map(([key, label]) => choice(key, label, `as now (${policy.spec[key]})`, policy.choices[key])) : nothing}
+          ${policy ? POLICIES.map(([key, label]) => choiceField(key, label, ['', ...policy.choices[key]], '', `as now (${policy.spec[key]})`)) : nothing}
           <label class="field"><span>Add nodes</span><input name="addNodes" type="number" min="1" max="10000"></label>
           <label class="field"><span>Lose a node or rack</span><input name="loseNode" maxlength="200" placeholder="NAME or rack:NAME"></label>
-          ${choice('queue', 'Quota of queue', 'none', queues)}
+          ${choiceField('queue', 'Quota of queue', ['', ...queues], '', 'none')}
           <label class="field"><span>Quota in GPUs</span><input name="quotaGpus" type="number" min="0" max="1000000"></label></div>
         <div class="row"><label class="row"><input type="checkbox" name="forecast">Keep submitting jobs like the recent ones</label><span class="grow"></span>
-          <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Comparing……' : 'Compare'}</button></div>
+          <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Comparing…' : 'Compare'}</button></div>
         ${problemMark(this.run.problem ?? this.policy.problem)}</div></form>
       <section class="panel" aria-live="polite">${this.run.result ? this.table(this.run.result) : empty('No comparison yet', 'Choose a change, then Compare.')}</section></div>`;
   }
 
   /** @param {Result} result */
   table({ change, runs, basis, cutShort, measures }) {
-    return html`<header><h2>${change}</h2></header><div class="table-wrap" tabindex="0"><table>
+    const clear = measures.filter((one) => /^[+−]/.test(difference(one)));
+    return html`<header><h2>${change}</h2></header>
+      <p class="body" data-summary>${clear.map((one) => `${one.label}: ${difference(one)}`).join('; ') || 'Nothing changes by more than chance'}.</p><div class="table-wrap" tabindex="0"><table>
       <thead><tr><th>Measure</th><th class="num">As it is</th><th class="num">Changed</th><th class="num">Difference</th></tr></thead>
       <tbody>${measures.map(
         (

@@ -1,5 +1,4 @@
-import { get } from '../core/api.js';
-import { Fresh, Part, html, nothing } from '../core/part.js';
+import { Part, html, nothing, polled } from '../core/part.js';
 import { mayOperate, myName } from '../core/roles.js';
 import { link } from '../core/router.js';
 import { dateMark, empty, jobMark, problemMark } from '../parts/marks.js';
@@ -18,26 +17,9 @@ const STEPS = [
 ];
 
 class WorkflowsScreen extends Part {
-  static properties = { runId: {} };
+  runId = '';
   runs = new ResourceList(this, 'workflows');
-  opened = new Fresh(
-    this,
-    async (/** @type {AbortSignal} */ signal) =>
-      this.runId ? get(`/api/v1/workflows/${encodeURIComponent(this.runId)}`, signal) : null,
-    2_000,
-  );
-
-  constructor() {
-    super();
-    this.runId = '';
-  }
-
-  /** @param {Map<string, unknown>} changed */
-  willUpdate(changed) {
-    if (!changed.has('runId')) return;
-    this.opened.value = undefined;
-    this.opened.refresh();
-  }
+  opened = polled(this, () => this.runId && `/api/v1/workflows/${encodeURIComponent(this.runId)}`, 2_000);
 
   /** @param {Run} run */
   button({ metadata: { id, user }, status: { state, finishedAt } }) {

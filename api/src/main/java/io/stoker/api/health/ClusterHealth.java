@@ -14,7 +14,7 @@ public record ClusterHealth(
         HealthSummary summary,
         @Doc("a node with this risk or more is `at-risk`") double riskThreshold,
         @Doc(
-                        "up to 50 nodes that are not healthy, fail repeatedly or are on probation, riskiest first")
+                        "up to 50 nodes that are not healthy, fail repeatedly or are on probation, worst first")
                 List<NodeHealth> nodes,
         @Doc("names of up to 50 nodes with three incidents in 28 days")
                 List<String> repeatOffenders,

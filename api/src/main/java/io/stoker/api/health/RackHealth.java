@@ -10,5 +10,5 @@ public record RackHealth(
         String rack,
         HealthSummary summary,
         @Doc("the highest risk of one of its nodes") @Nullable Double maxNodeRisk,
-        @Doc("names of up to 20 of its nodes that are not healthy, riskiest first")
+        @Doc("names of up to 20 of its nodes that are not healthy, worst first")
                 List<String> unhealthyNodes) {}

@@ -43,5 +43,7 @@ public record Job(
             @Doc(
                             "under `waitingTasks=grouped`: the indices of the waiting tasks that it stands for")
                     @Omitted
-                    @Nullable String waiting) {}
+                    @Nullable String waiting,
+            @Doc("its values of `matrix`, if the caller may see them") @Omitted
+                    @Nullable Map<String, String> values) {}
 }

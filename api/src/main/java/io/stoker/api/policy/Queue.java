@@ -78,8 +78,9 @@ public record Queue(
                     @Nullable List<LimitUse> limits,
             @Doc("GPU-seconds by user, with a budget per user") @Omitted
                     @Nullable Map<String, Double> spentPerUser,
-            @Doc("sums with the queues below, if there are any") @Omitted
-                    @Nullable Subtree subtree) {}
+            @Doc("sums with the queues below, if there are any") @Omitted @Nullable Subtree subtree,
+            @Doc("the nodes in `owns` that the cluster does not have, if any") @Omitted
+                    @Nullable String unknownOwnNodes) {}
 
     public record Subtree(int pending, int scheduled, int running, long heldGpuMilli) {}
 }

@@ -116,7 +116,8 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
                     injection.nodeId(),
                     injection.gpu(),
                     injection.kind(),
-                    injection.durationMillis());
+                    injection.durationMillis(),
+                    injection.message());
             return Optional.empty();
         } catch (IllegalArgumentException | IllegalStateException refused) {
             return Optional.of(DataDirectory.message(refused));

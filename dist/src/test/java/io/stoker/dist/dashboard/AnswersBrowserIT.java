@@ -189,10 +189,7 @@ class AnswersBrowserIT {
         Object job = submit(ben, "{gpus: 2, cpus: 0.1, run: 'true'}");
         show(ben, "job/" + job);
 
-        leadsWith(
-                ben,
-                "[data-remedies]:has-text('gpus: 1')",
-                ".advice p:has-text('submit it again')");
+        leadsWith(ben, "[data-remedies]:has-text('gpus: 1')", ".advice p:has-text('changed copy')");
         TeamBrowserIT.call(ben, "POST", "jobs/" + job + "/cancel", "{}");
     }
 

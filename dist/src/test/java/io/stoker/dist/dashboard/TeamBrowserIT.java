@@ -288,7 +288,7 @@ class TeamBrowserIT {
         ada.click("a:text-is('later')");
         ada.fill("[name=time]", "90m");
         ada.click("job-update button");
-        ada.waitForSelector(".toast:has-text('raise a time limit')");
+        ada.waitForSelector(".field-error:has-text('raise a time limit')");
 
         ada.fill("[name=time]", "30m");
         ada.selectOption("[name=priority]", "low");
@@ -362,6 +362,8 @@ class TeamBrowserIT {
             assertThat(eve.innerText("job-tasks:has(td)"))
                     .contains("failed", "only to ada")
                     .doesNotContain("0.375", "LR", "accuracy");
+            show(eve, "job/" + sweep + "_1");
+            assertThat(eve.innerText("[data-lead]:has-text('Task of')")).doesNotContain("0.375");
         }
 
         Files.createFile(fixed);
@@ -379,9 +381,13 @@ class TeamBrowserIT {
                 .hasContent("weights");
         inspect("ended");
 
+        String first = ada.url();
         ada.click("button:text-is('Run again')");
-        unfold(ada, "Attempts and workers");
-        ada.waitForSelector(".attempt-bar i:nth-of-type(2)[data-tone=good]");
+        ada.waitForURL(url -> !url.equals(first));
+        ada.waitForSelector("job-outputs button:text-is('runs/')");
+        ada.navigate(first);
+        ada.waitForSelector("h1 .mono:text-is('%s')".formatted(first.replaceAll(".*/", "")));
+        assertThat(ada.innerText("[data-lead]")).doesNotContain("Attempt");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stoker.server.history;
 
+import io.stoker.model.JobState;
 import io.stoker.model.image.JobImage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Finds the ids on one page of a sorted list. The database sorts its jobs by one column, and the
@@ -25,6 +27,8 @@ public final class SortedPage {
         }
     }
 
+    private static final int GROUP_SHIFT = 60;
+
     private final JobColumn column;
     private final boolean descending;
     private final long from;
@@ -40,6 +44,31 @@ public final class SortedPage {
             long now,
             int offset,
             int limit) {
+        this(ofState, job -> column.value(job, now), column, descending, offset, limit);
+    }
+
+    /// {@return a page with the jobs that hold resources first, then waiting ones, then ended ones}
+    /// Within each group, the newest comes first.
+    public static SortedPage byActivity(List<JobImage> ofState, int offset, int limit) {
+        return new SortedPage(ofState, SortedPage::activity, JobColumn.ID, true, offset, limit);
+    }
+
+    /// The history has only ended jobs, whose key is their id alone.
+    private static long activity(JobImage job) {
+        long group =
+                job.state() == JobState.PENDING
+                        ? 1
+                        : job.state().terminal() && !job.stopping() ? 0 : 2;
+        return group << GROUP_SHIFT | job.id();
+    }
+
+    private SortedPage(
+            List<JobImage> ofState,
+            Function<JobImage, Object> value,
+            JobColumn column,
+            boolean descending,
+            int offset,
+            int limit) {
         this.column = column;
         this.descending = descending;
         this.from = offset;
@@ -48,7 +77,7 @@ public final class SortedPage {
         this.order = (descending ? up.reversed() : up).thenComparingLong(Key::id);
         this.ofState =
                 ofState.stream()
-                        .map(job -> Key.of(job.id(), column.value(job, now)))
+                        .map(job -> Key.of(job.id(), value.apply(job)))
                         .sorted(order)
                         .toList();
     }

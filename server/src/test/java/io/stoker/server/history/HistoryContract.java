@@ -499,6 +499,13 @@ abstract class HistoryContract {
         assertThat(
                         replica.history
                                 .reader()
+                                .ids(
+                                        JobQuery.ALL,
+                                        SortedPage.byActivity(all.subList(10, 30), 5, 30)))
+                .isEqualTo(SortedPage.byActivity(all, 5, 30).ids());
+        assertThat(
+                        replica.history
+                                .reader()
                                 .summaries(JobQuery.ALL, JobColumn.ID, false, 1)
                                 .getFirst()
                                 .spec()

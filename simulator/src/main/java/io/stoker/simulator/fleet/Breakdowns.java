@@ -60,12 +60,18 @@ final class Breakdowns {
     }
 
     /// Breaks something on purpose.
-    void inject(int index, int gpu, FaultKind kind, long durationMillis) {
+    void inject(int index, int gpu, FaultKind kind, long durationMillis, String message) {
         SimulatedNode node = nodes.get(index);
         if (gpu < 0 && !node.up) {
             node.downUntil = Math.max(node.downUntil, timers.now() + durationMillis);
         }
-        breakIt(index, gpu, kind, durationMillis, true, describe(kind, gpu));
+        breakIt(
+                index,
+                gpu,
+                kind,
+                durationMillis,
+                true,
+                message.isEmpty() ? describe(kind, gpu) : message);
     }
 
     /// A GPU was broken when the fleet took its node over. Where nobody can tell how long that

@@ -271,6 +271,11 @@ public final class SimulatedFleet implements Fleet {
     /// @param gpu index of the GPU for [FaultKind#GPU_ERROR] and [FaultKind#GPU_SLOW], else ignored
     /// @throws IllegalArgumentException for a node or a GPU that this fleet does not have
     public void inject(int nodeId, int gpu, FaultKind kind, long durationMillis) {
+        inject(nodeId, gpu, kind, durationMillis, "");
+    }
+
+    /// The same, with a message for the fault's report; an empty one describes its kind.
+    public void inject(int nodeId, int gpu, FaultKind kind, long durationMillis, String message) {
         if (!owns(nodeId)) {
             throw new IllegalArgumentException("node: expected a simulated node, found " + nodeId);
         }
@@ -285,7 +290,7 @@ public final class SimulatedFleet implements Fleet {
             throw new IllegalArgumentException(
                     "gpu: node %d has GPUs 0 to %d, found %d".formatted(nodeId, gpuCount - 1, gpu));
         }
-        breakdowns.inject(index, ofGpu ? gpu : -1, kind, durationMillis);
+        breakdowns.inject(index, ofGpu ? gpu : -1, kind, durationMillis, message);
     }
 
     /// {@return the GPUs of a node as they are now; empty when the node is down, silent or not this

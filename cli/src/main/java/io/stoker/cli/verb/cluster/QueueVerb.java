@@ -117,8 +117,11 @@ public final class QueueVerb {
             Reply<Queue> changed = client.queues().put(queue, wanted);
             print(arguments, session, changed);
             InheritanceText.warning(changed.value(), arguments::has).ifPresent(session::say);
-            if (arguments.has("--owns")) {
-                OwnedNodes.warning(changed.value(), client).ifPresent(session::say);
+            if (arguments.has("--owns")
+                    && changed.value().status().unknownOwnNodes() instanceof String unknown) {
+                session.say(
+                        "warning: --owns names unknown nodes: %s; check their names, or it applies when they join"
+                                .formatted(unknown));
             }
             return ExitCode.OK;
         }

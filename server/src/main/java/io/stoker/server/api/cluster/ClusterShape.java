@@ -53,9 +53,14 @@ public final class ClusterShape {
         long now = controller.now();
         Totals totals = new Totals();
         NodeShape.Readings readings = new NodeShape.Readings();
+        int silentGpus = 0;
         for (NodeImage node : views.nodes()) {
             totals.add(node);
-            readings.add(views.telemetry(node.id()));
+            if (node.state() == NodeState.UP) {
+                readings.add(views.telemetry(node.id()));
+            } else {
+                silentGpus += node.spec().gpus().size();
+            }
         }
         views.jobs().forEach(totals::add);
         Controller.JournalStats journal = controller.journalStats();
@@ -76,7 +81,7 @@ public final class ClusterShape {
                 pulse.waits(),
                 JobShape.gpuSeconds(totals.account),
                 new Costs(views, now).cluster(),
-                readings.total(),
+                withSilent(readings.total(), silentGpus),
                 views.faults().stream().filter(fault -> fault.closedAt() == 0).count(),
                 new Cluster.Realms(totals.real.json(), totals.simulated.json()),
                 new Cluster.Journal(
@@ -90,6 +95,18 @@ public final class ClusterShape {
                         .map(one -> ControllerRoutes.shape(members, one))
                         .toList(),
                 maintenance.isEmpty() ? null : maintenance);
+    }
+
+    /// The GPUs of silent nodes count as not busy, because the allocated share counts them too.
+    private static Cluster.Telemetry withSilent(Cluster.Telemetry heard, int silentGpus) {
+        return heard.utilizationRatio() instanceof Double ratio
+                ? new Cluster.Telemetry(
+                        heard.gpus(),
+                        heard.simulatedGpus(),
+                        ratio * heard.gpus() / (heard.gpus() + silentGpus),
+                        heard.maxTemperatureCelsius(),
+                        heard.powerWatts())
+                : heard;
     }
 
     /// Counts nodes, GPUs and jobs in one pass.

@@ -21,6 +21,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
 import io.stoker.model.image.StateImage;
 import io.stoker.scheduler.explain.Standing;
+import io.stoker.server.admit.RepeatedJob;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.ResourceApi;
@@ -37,6 +38,8 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.JobEnd;
+import io.stoker.server.view.Views;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -163,10 +166,23 @@ public final class EstimateRoutes implements ResourceApi {
                         : null);
     }
 
+    private JobSpec job(Request request, long now) {
+        Views views = controller.views();
+        Tree body = Bodies.tree(request);
+        if (!(RepeatedJob.source(body).orElse(null) instanceof String earlier)) {
+            return Bodies.job(request, now, views);
+        }
+        // An estimate does not need the job's upload, and must not renew it.
+        return new RepeatedJob(controller, Optional.empty())
+                .of(
+                        JobNumbers.job(JobNumbers.of(earlier, views), views),
+                        (Tree.Entries) body,
+                        request);
+    }
+
     private Reply estimate(Request request) {
         long now = controller.now();
-        JobSpec spec =
-                AdmittedCommand.preview(controller, Bodies.job(request, now, controller.views()));
+        JobSpec spec = AdmittedCommand.preview(controller, job(request, now));
         StateImage image = Asking.await(controller.image());
         Advisor advisor = Advisor.over(image, now);
         Optional<Rejection> refusal = advisor.refuses(spec);

@@ -143,7 +143,8 @@ final class HealthShape {
         return rows.stream()
                 .filter(wanted)
                 .sorted(
-                        Comparator.comparing((Row row) -> row.node().state() == NodeState.LOST)
+                        Comparator.comparing(Row::state, Comparator.reverseOrder())
+                                .thenComparing(row -> row.node().state() == NodeState.LOST)
                                 .thenComparingDouble(row -> -row.risk().risk()))
                 .limit(max);
     }

@@ -76,12 +76,15 @@ public final class JobList {
                             "such as status.state=PENDING,spec.queue=a/b"),
                     new Route.Parameter("labelSelector", "string", "such as team=nlp,model!=llama"),
                     new Route.Parameter(
+                            "offset", "integer", "how many jobs to skip, instead of `continue`"),
+                    new Route.Parameter(
                             "sort",
                             "string",
-                            "such as -metadata.id (default) or status.waitSeconds; on /api/v1/jobs, position lists only waiting jobs, in the scheduler's order"));
+                            "such as -metadata.id (default) or status.waitSeconds; activity puts running jobs before waiting and ended ones; on /api/v1/jobs, position lists only waiting jobs, in the scheduler's order"));
 
     private static final List<String> SORTABLE =
             List.of(
+                    "metadata.id",
                     "metadata.name",
                     "spec.priority",
                     "spec.queue",
@@ -178,10 +181,17 @@ public final class JobList {
         Listing listing = Listing.of(query).warning(source.warning());
         var tasks = UnstartedTasks.of(query, views, source.wanted());
         String sort = query.value("sort").orElse("-metadata.id");
+        if (query.value("continue").isEmpty()
+                && query.number("offset").orElse(null) instanceof Long offset) {
+            if (offset < 0 || offset > Integer.MAX_VALUE - listing.limit() - 1) {
+                throw Problem.parameter("offset", "expected 0 to 2 billion, found " + offset);
+            }
+            return sorted(listing, source, sort, offset.intValue());
+        }
         return switch (sort) {
             case "-metadata.id" -> byId(listing, source, true, tasks);
             case "metadata.id" -> byId(listing, source, false, tasks);
-            default -> sorted(listing, source, sort);
+            default -> sorted(listing, source, sort, listing.offset());
         };
     }
 
@@ -269,19 +279,26 @@ public final class JobList {
         return new Listing.Counts(Math.max(0, total + stored - after), after);
     }
 
-    private Reply sorted(Listing listing, Source source, String sort) {
+    private SortedPage cut(List<JobImage> ofState, String sort, int offset, int limit) {
+        if (sort.equals("activity")) {
+            return SortedPage.byActivity(ofState, offset, limit);
+        }
         boolean down = sort.startsWith("-");
         String field = down ? sort.substring(1) : sort;
         if (!SORTABLE.contains(field)) {
             throw Problem.parameter(
                     "sort",
-                    "expected metadata.id or one of %s, with - before it for descending, found %s"
+                    "expected activity or one of %s, with - before it for descending, found %s"
                             .formatted(String.join(", ", SORTABLE), sort));
         }
         JobColumn column =
                 field.equals("status.state") ? JobColumn.STATE_ORDER : JobFilter.column(field);
+        return new SortedPage(ofState, column, down, now, offset, limit);
+    }
+
+    private Reply sorted(Listing listing, Source source, String sort, int offset) {
         List<JobImage> ofState = views.jobs().stream().filter(source.wanted()).toList();
-        var cut = new SortedPage(ofState, column, down, now, listing.offset(), listing.limit() + 1);
+        SortedPage cut = cut(ofState, sort, offset, listing.limit() + 1);
         List<Long> found =
                 source.history().map(one -> one.ids(source.stored(), cut)).orElseGet(cut::ids);
         List<Long> ids = found.subList(0, Math.min(found.size(), listing.limit()));
@@ -295,14 +312,21 @@ public final class JobList {
                                         JobColumn.ID,
                                         false,
                                         ids.size()));
-        long end = (long) listing.offset() + ids.size();
+        long end = (long) offset + ids.size();
         long total =
                 source.history().isEmpty()
                         ? ofState.size()
                         : Math.max(ofState.size(), count(source, 0, false, true).total());
         long remaining = found.size() > ids.size() ? Math.max(1, total - end) : 0;
+        // A list by id continues after an id, however its first page was chosen.
         Optional<String> next =
-                remaining == 0 ? Optional.empty() : Optional.of(Listing.offsetToken(end));
+                remaining == 0
+                        ? Optional.empty()
+                        : Optional.of(
+                                sort.endsWith("metadata.id")
+                                        ? Listing.idToken(
+                                                ids.getLast(), new Listing.Counts(end, remaining))
+                                        : Listing.offsetToken(end));
         return listing.envelope(
                 "JobList",
                 views.index(),

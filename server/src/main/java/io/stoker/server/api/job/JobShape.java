@@ -82,7 +82,15 @@ public final class JobShape {
         JobSpec spec = job.spec();
         Job.ArrayTask task =
                 spec.task()
-                        .map(one -> new Job.ArrayTask(one.arrayId(), one.index(), one.text(), null))
+                        .map(one ->
+                                new Job.ArrayTask(
+                                        one.arrayId(),
+                                        one.index(),
+                                        one.text(),
+                                        null,
+                                        Matrix.of(spec)
+                                                .map(matrix -> matrix.values(one.index()))
+                                                .orElse(null)))
                         .orElse(null);
         Job.Metadata metadata =
                 new Job.Metadata(

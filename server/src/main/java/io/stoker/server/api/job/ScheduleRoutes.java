@@ -253,7 +253,10 @@ public final class ScheduleRoutes implements ResourceApi {
         asking.dryRun(admitted.dryRun());
         long nextAt = spec.cron().nextAfter(controller.now());
         ScheduleSpec planned = ((Command.PutSchedule) admitted.at(controller.now())).schedule();
-        return shape(new ScheduleImage(planned, nextAt, 0, List.of(), ""), null, true)
+        return shape(
+                        new ScheduleImage(planned, nextAt, 0, List.of(), ""),
+                        find(spec.name()).isPresent(),
+                        true)
                 .withWarnings(admitted.warnings());
     }
 

@@ -102,7 +102,8 @@ record UnstartedTasks(Views views, List<JobImage> arrays, boolean grouped) {
                                                         task.arrayId(),
                                                         task.index(),
                                                         task.name(),
-                                                        indices(array)),
+                                                        indices(array),
+                                                        null),
                                                 metadata.labels(),
                                                 metadata.creationTimestamp(),
                                                 metadata.resourceVersion()))

@@ -275,7 +275,7 @@ public final class FaultRoutes implements ResourceApi {
             gpu = 0;
         }
         long duration = fields.thousandths("durationSeconds", 0, 86_400_000).orElse(0);
-        String message = fields.remark("message").orElse("injected");
+        String message = fields.remark("message").orElse("");
         return new FaultInjector.Injection(
                 node.map(NodeImage::id).orElse(-1), kind, gpu, duration, message);
     }

@@ -21,6 +21,7 @@ import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.model.setting.SettingRow;
+import io.stoker.model.text.HostList;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.api.job.JobShape;
@@ -46,9 +47,11 @@ import io.stoker.spec.document.SettingText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +89,7 @@ public final class QueueRoutes implements ResourceApi {
                         .replies(Queue.class),
                 Route.put("/api/v1/queues/{name}", TAG, "Creates or changes a queue", this::put)
                         .needsClusterWide(AccessRole.OPERATOR)
+                        .query("onlyNew", "boolean", "refuses to change a queue that exists")
                         .takes(QueueChange.class)
                         .replies(Queue.class),
                 Route.delete(
@@ -155,6 +159,14 @@ public final class QueueRoutes implements ResourceApi {
 
     private Reply put(Request request) {
         String name = named(request.pathValue("name")).name();
+        // The request runs again if the queue appears before the command is decided.
+        if (request.query().flag("onlyNew")
+                && views.queues().stream().anyMatch(one -> one.name().equals(name))) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UPDATE_REFUSED,
+                            "queue %s exists already; choose another name".formatted(name)));
+        }
         LongFunction<Command> change =
                 Bodies.fields(
                         request,
@@ -263,7 +275,19 @@ public final class QueueRoutes implements ResourceApi {
                 views.pausedBy(queue.name()).orElse(null),
                 limits.isEmpty() ? null : limits,
                 queue.limits().hasUserBudget() ? spentPerUser : null,
-                subtree(queue.name(), loads));
+                subtree(queue.name(), loads),
+                unknownOwnNodes(queue));
+    }
+
+    /// A queue may own a node before it joins, so a typing error is accepted too.
+    private @Nullable String unknownOwnNodes(QueueSpec queue) {
+        if (queue.owns().isEmpty()) {
+            return null;
+        }
+        Set<String> unknown = new LinkedHashSet<>(HostList.names(queue.owns()));
+        unknown.removeIf(name -> views.nodeByName(name).isPresent());
+        views.suspendedNodes().forEach(node -> unknown.remove(node.spec().name()));
+        return unknown.isEmpty() ? null : HostList.of(List.copyOf(unknown));
     }
 
     private Queue.@Nullable Subtree subtree(String top, Map<String, Load> loads) {

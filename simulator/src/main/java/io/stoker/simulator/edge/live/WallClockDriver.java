@@ -80,9 +80,10 @@ public final class WallClockDriver implements Fleet {
     /// @param gpu index of the GPU for [FaultKind#GPU_ERROR] and [FaultKind#GPU_SLOW], else ignored
     /// @throws IllegalArgumentException for a node or a GPU that this fleet does not have
     /// @throws IllegalStateException when the fleet is closed or does not answer
-    public void inject(int nodeId, int gpu, FaultKind kind, long durationMillis) {
+    public void inject(int nodeId, int gpu, FaultKind kind, long durationMillis, String message) {
         try {
-            Future<?> done = executor.submit(() -> fleet.inject(nodeId, gpu, kind, durationMillis));
+            Future<?> done =
+                    executor.submit(() -> fleet.inject(nodeId, gpu, kind, durationMillis, message));
             done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof IllegalArgumentException wrong) {

@@ -108,7 +108,7 @@ class WallClockDriverTest {
             driver.start();
             link.next(link.told, Input.Connected.class);
 
-            assertThatThrownBy(() -> driver.inject(5, 9, FaultKind.GPU_ERROR, 1_000))
+            assertThatThrownBy(() -> driver.inject(5, 9, FaultKind.GPU_ERROR, 1_000, ""))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("GPUs 0 to 3");
         }

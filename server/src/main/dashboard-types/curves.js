@@ -1,0 +1,2 @@
+/** @typedef {{at: string, step: ?number, value: ?number}} Point */
+export {};

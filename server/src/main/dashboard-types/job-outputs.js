@@ -1,0 +1,2 @@
+/** @typedef {{name: string, type: string, bytes: number, modifiedAt: string}} Entry */
+export {};

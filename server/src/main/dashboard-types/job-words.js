@@ -1,0 +1,2 @@
+/** @typedef {{step: ?number, of: ?number, scalars: Record<string, ?number>, lastStepAt?: string}} Progress */
+export {};

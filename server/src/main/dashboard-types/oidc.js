@@ -1,0 +1,2 @@
+/** @typedef {{issuer: string, clientId: string, authorizationUrl: string, scope: string}} Provider */
+export {};

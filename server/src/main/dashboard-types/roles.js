@@ -1,0 +1,2 @@
+/** @typedef {{user: string | null, role: string, queues: string[], token: string | null}} Identity */
+export {};
