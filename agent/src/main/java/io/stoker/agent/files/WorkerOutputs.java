@@ -66,10 +66,10 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         }
         for (Path folder : folders) {
             if (Files.exists(folder)) {
-                Trees.delete(folder);
                 directories
                         .deletions()
                         .note(folder, "the job's outputs", "as `stoker delete-outputs` asked");
+                Trees.delete(folder);
             }
         }
         return folders.getFirst();

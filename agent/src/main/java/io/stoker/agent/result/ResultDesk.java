@@ -197,10 +197,11 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints, PeerSecret 
         if (folder.getKind() == ResultFolder.Kind.COPY) {
             InputCopies.delete(part.outputs().resolveSibling(""));
         } else if (Files.exists(part.outputs())) {
-            Trees.delete(part.outputs());
+            // First, so that whoever misses the folder meanwhile finds the reason.
             directories
                     .deletions()
                     .note(part.outputs(), "the job's outputs", "as `stoker delete-outputs` asked");
+            Trees.delete(part.outputs());
         }
         for (Path rest :
                 List.of(

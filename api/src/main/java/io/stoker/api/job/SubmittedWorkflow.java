@@ -30,7 +30,8 @@ public record SubmittedWorkflow(
     public record Metadata(
             String name,
             @Doc("such as `w12`; absent in a dry run") @Omitted @Nullable String id,
-            @Omitted @Nullable String user) {}
+            @Omitted @Nullable String user,
+            @Omitted @Nullable String resourceVersion) {}
 
     public record Run(String id) {}
 

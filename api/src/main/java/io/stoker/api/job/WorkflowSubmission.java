@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.stoker.api.schema.AlsoKeysOf;
 import io.stoker.api.schema.AnyOf;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.RequestBody;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 @Doc(
         "Several jobs that are submitted together, all or none. Keys of a job file at the top apply to all of them, and `schedule` to the workflow.")
 @RequestBody
+@AlsoKeysOf(JobSubmission.class)
 @SchemaName("WorkflowFile")
 public record WorkflowSubmission(
         @Nullable String apiVersion,

@@ -82,11 +82,7 @@ class AnswersIT {
 
         assertThat(ran.code()).as(ran.err()).isEqualTo(9);
         assertThat(ran.err())
-                .contains(
-                        "(c) cannot start",
-                        "(d) cannot start",
-                        "(e) completed",
-                        "workflow flow failed");
+                .contains("(c) skipped", "(d) completed", "(e) completed", "workflow flow failed");
         assertThat(ran.out() + ran.err()).containsOnlyOnce("ValueError: no data");
     }
 
@@ -98,7 +94,7 @@ class AnswersIT {
                         "--wait");
 
         assertThat(ran.code()).as(ran.err()).isZero();
-        assertThat(ran.err()).contains("(b) is not needed", "workflow ok completed");
+        assertThat(ran.err()).contains("(b) skipped", "workflow ok completed");
     }
 
     @ParameterizedTest

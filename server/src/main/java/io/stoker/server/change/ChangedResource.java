@@ -20,6 +20,7 @@ import io.stoker.model.cost.RateImage;
 import io.stoker.model.event.AccessEvent;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.IssuerUserEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.identity.Subject;
 import io.stoker.model.node.Decommission;
 import io.stoker.model.pool.Pool;
@@ -89,6 +90,7 @@ public final class ChangedResource {
                 || event instanceof Event.NodeJoined
                 || event instanceof Event.FaultOpened
                 || event instanceof AccessEvent.TokenCreated
+                || event instanceof WorkflowEvent.RunChanged
                 || event instanceof IssuerUserEvent;
     }
 

@@ -24,6 +24,7 @@ import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.ServiceEvent;
 import io.stoker.model.event.TopologyEvent;
 import io.stoker.model.event.UserEvent;
+import io.stoker.model.event.WorkflowEvent;
 import io.stoker.model.node.NodeLocations;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.pool.PoolSpec;
@@ -35,6 +36,7 @@ import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
 import io.stoker.model.usage.UsageEntry;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.view.Views;
 import java.util.List;
@@ -87,6 +89,23 @@ class EventVisibilityTest {
                     new Event.KeyForgotten("bo/k"),
                     new NamedResultChanged(new NamedResult("bo", "model", List.of(), 0, List.of())),
                     new ResultChanged(JobResult.empty(1, JobSpec.named("job"), 0)),
+                    new WorkflowEvent.RunChanged(
+                            new WorkflowRun(
+                                    1,
+                                    "w",
+                                    "bo",
+                                    0,
+                                    0,
+                                    List.of(
+                                            new WorkflowRun.Step(
+                                                    "a",
+                                                    1,
+                                                    0,
+                                                    "default",
+                                                    List.of(),
+                                                    WorkflowRun.Outcome.OPEN,
+                                                    Optional.empty(),
+                                                    0)))),
                     new Event.QueueDeleted("researchers", "root"),
                     new Event.ScheduleDeleted("nightly", "bo"),
                     new Event.ScheduleRan("nightly", 1, 2, 3),

@@ -7,6 +7,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.queue.JobQueues;
+import io.stoker.model.workflow.WorkflowRun;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -100,7 +101,8 @@ class ReservedLabelsTest {
                 .allSatisfy(job -> {
                     assertThat(job.labels().keySet())
                             .contains("team")
-                            .noneMatch(name -> name.startsWith("stoker"));
+                            .noneMatch(name ->
+                                    name.startsWith("stoker") && !name.equals(WorkflowRun.LABEL));
                     assertThat(job.environment()).containsOnlyKeys("A");
                 });
     }

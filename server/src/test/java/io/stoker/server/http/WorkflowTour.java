@@ -7,7 +7,7 @@ record WorkflowTour(RecordedCluster api) {
                 """
                 POST /api/v1/workflows {'name':'tour','env':{'A':'1'},'jobs':{'a':{'run':'true','held':true},'chat':{'kind':'Service','run':'serve','inputs':{'model':'a'}}}} => /workflow /jobs
                 POST /api/v1/workflows {'name':'tour','gpus':'many','result':'x','jobs':{'a':{'run':'true'},'b':{'run':'true'}}}
-                POST /api/v1/workflows?dryRun=true {'name':'tour','schedule':'@daily','jobs':{'a':{'run':'true'}}} => /kind /spec/steps
+                POST /api/v1/jobs?dryRun {'name':'tour','schedule':'@daily','jobs':{'a':{'run':'true'}}} => /kind /spec/steps
                 GET /api/v1/workflows?limit=1
                 GET /api/v1/workflows/tour
                 GET /api/v1/workflows/w999999

@@ -37,13 +37,17 @@ final class DependencyFields {
         this.jobNamed = jobNamed;
     }
 
-    /// {@return the rules under `dependencies`, none when they are absent or the empty text}
+    /// {@return the rules under `dependencies`, none when they are absent, `none` or the empty
+    /// text}
     ///
     /// @param jobNamed finds the number of the job with a task_id
     static DependencyRules read(Fields fields, Function<String, OptionalLong> jobNamed) {
         var reader = new DependencyFields(fields, jobNamed);
         Optional<Tree> value = fields.tree(KEY);
         if (value.isEmpty()) {
+            return DependencyRules.NONE;
+        }
+        if (value.get() instanceof Tree.Scalar word && word.text().equals("none")) {
             return DependencyRules.NONE;
         }
         return value.get() instanceof Tree.Scalar text ? reader.parse(text.text()) : reader.map();

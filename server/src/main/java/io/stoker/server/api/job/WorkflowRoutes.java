@@ -60,7 +60,7 @@ public final class WorkflowRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/workflows",
                                 TAG,
-                                "Submits a workflow of dependent jobs",
+                                "Submits a workflow of dependent jobs; with `schedule`, the reply is a schedule",
                                 request -> submit(request, Bodies.tree(request)))
                         .needs(AccessRole.SUBMITTER)
                         .query(

@@ -9,6 +9,7 @@ import io.stoker.model.image.JobImage;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.workflow.Workflow;
 import io.stoker.model.workflow.WorkflowRun;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ record WorkflowShape(Views views) {
         return new SubmittedWorkflow(
                 V1,
                 "Workflow",
-                new SubmittedWorkflow.Metadata(workflow.name(), null, null),
+                new SubmittedWorkflow.Metadata(workflow.name(), null, null, null),
                 jobs,
                 null,
                 null,
@@ -61,7 +62,11 @@ record WorkflowShape(Views views) {
         return new SubmittedWorkflow(
                 V1,
                 "Workflow",
-                new SubmittedWorkflow.Metadata(run.name(), WorkflowRun.text(run.id()), run.user()),
+                new SubmittedWorkflow.Metadata(
+                        run.name(),
+                        WorkflowRun.text(run.id()),
+                        run.user(),
+                        ChangeScope.version(views)),
                 jobs,
                 null,
                 new SubmittedWorkflow.Status(
