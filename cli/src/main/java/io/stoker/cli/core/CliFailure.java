@@ -1,7 +1,10 @@
 package io.stoker.cli.core;
 
 import io.stoker.client.wire.ClientException;
+import io.stoker.spec.json.Json;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Ends a verb with a message on standard error and an exit code.
 public final class CliFailure extends RuntimeException {
@@ -10,12 +13,23 @@ public final class CliFailure extends RuntimeException {
             List.of("unauthorized", "invalid_token", "expired_token");
 
     private final int exitCode;
+    private final String code;
 
     /// @param exitCode one of [ExitCode]
     /// @param message what was expected, what was found and what to do about it
     public CliFailure(int exitCode, String message) {
+        this(exitCode, "", message);
+    }
+
+    private CliFailure(int exitCode, String code, String message) {
         super(message);
         this.exitCode = exitCode;
+        this.code = code;
+    }
+
+    /// {@return the same failure in other words}
+    public CliFailure reworded(String message) {
+        return new CliFailure(exitCode, code, message);
     }
 
     /// {@return the failure of a command line or a file that is wrong}
@@ -25,6 +39,11 @@ public final class CliFailure extends RuntimeException {
 
     /// {@return a failed call with its exit code, and the flags that may help}
     public static CliFailure of(ClientException failed) {
+        CliFailure plain = ofKind(failed);
+        return new CliFailure(plain.exitCode, failed.code(), plain.words());
+    }
+
+    private static CliFailure ofKind(ClientException failed) {
         String message = String.valueOf(failed.getMessage());
         return switch (failed.kind()) {
             case INVALID -> usage(message);
@@ -65,5 +84,15 @@ public final class CliFailure extends RuntimeException {
     public String words() {
         String message = getMessage();
         return message == null ? "" : message;
+    }
+
+    /// {@return what `-o json` prints} `code` and `detail` are named as in the API's errors.
+    Json json() {
+        Map<String, Json> fields = new LinkedHashMap<>();
+        fields.put("kind", Json.of("Error"));
+        fields.put("code", Json.of(code.isEmpty() ? ExitCode.word(exitCode) : code));
+        fields.put("detail", Json.of(words()));
+        fields.put("exitCode", Json.of(exitCode));
+        return new Json.Obj(fields);
     }
 }

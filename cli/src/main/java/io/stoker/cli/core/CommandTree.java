@@ -2,11 +2,13 @@ package io.stoker.cli.core;
 
 import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Suggestions;
+import io.stoker.spec.json.JsonWriter;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -65,41 +67,63 @@ public final class CommandTree {
                         ? session.withoutColour()
                         : session;
         painted = painted.safe();
-        try {
-            return dispatch(early(head), command, end >= 0, painted);
-        } catch (CliFailure failure) {
-            return fail(failure, painted);
-        } catch (ClientException failed) {
-            return fail(CliFailure.of(failed), painted);
-        } catch (CommandLine.ParameterException misuse) {
-            return misuse(misuse, painted);
-        } catch (InvalidPathException illegal) {
-            return fail(
-                    CliFailure.usage(
-                            "expected a path that this system allows, found '%s': %s"
-                                    .formatted(illegal.getInput(), illegal.getReason())),
-                    painted);
-        } catch (IOException broken) {
-            painted.say(painted.errInk().red("error: ") + broken);
-            return ExitCode.FAILURE;
-        } catch (OutOfMemoryError full) {
-            painted.say(
-                    painted.errInk().red("error: ")
-                            + "this needs more than the %d MiB that Java may use; set STOKER_HEAP, for example to 8g"
-                                    .formatted(Runtime.getRuntime().maxMemory() >> 20));
-            return ExitCode.FAILURE;
-        } catch (RuntimeException bug) {
-            painted.say(
-                    painted.errInk().red("error: ")
-                            + "internal error in Stoker, please report it:");
-            bug.printStackTrace(painted.err());
-            return ExitCode.FAILURE;
+        SafeOutput out = (SafeOutput) painted.out();
+        if (asksForJson(head)) {
+            out.expectJson();
         }
+        int code = exitCode(head, command, end >= 0, painted);
+        if (code != ExitCode.OK && out.expectsJson() && out.isEmpty()) {
+            var unsaid = new CliFailure(code, "the command failed; standard error says why");
+            out.printError(JsonWriter.line(unsaid.json()));
+        }
+        return code;
     }
 
-    private static int fail(CliFailure failure, Session session) {
-        session.say(session.errInk().red("error: ") + failure.words());
-        return failure.exitCode();
+    /// Reads the words itself, since a command line that cannot be parsed gets JSON too.
+    private static boolean asksForJson(List<String> words) {
+        String before = "";
+        for (String word : words) {
+            String option = before.equals("-o") || before.equals("--output") ? "-o" + word : word;
+            switch (option.toLowerCase(Locale.ROOT).replace("--output=", "-o").replace("=", "")) {
+                case "--json", "-ojson", "-ojsonl" -> {
+                    return true;
+                }
+                default -> before = word;
+            }
+        }
+        return false;
+    }
+
+    private int exitCode(
+            List<String> head, List<String> command, boolean hasCommand, Session session) {
+        try {
+            return dispatch(early(head), command, hasCommand, session);
+        } catch (CliFailure failure) {
+            return session.fail(failure);
+        } catch (ClientException failed) {
+            return session.fail(CliFailure.of(failed));
+        } catch (CommandLine.ParameterException misuse) {
+            return session.fail(misuse(misuse));
+        } catch (InvalidPathException illegal) {
+            return session.fail(
+                    CliFailure.usage(
+                            "expected a path that this system allows, found '%s': %s"
+                                    .formatted(illegal.getInput(), illegal.getReason())));
+        } catch (IOException broken) {
+            return session.fail(new CliFailure(ExitCode.FAILURE, broken.toString()));
+        } catch (OutOfMemoryError full) {
+            return session.fail(
+                    new CliFailure(
+                            ExitCode.FAILURE,
+                            "this needs more than the %d MiB that Java may use; set STOKER_HEAP, for example to 8g"
+                                    .formatted(Runtime.getRuntime().maxMemory() >> 20)));
+        } catch (RuntimeException bug) {
+            session.fail(
+                    new CliFailure(
+                            ExitCode.FAILURE, "internal error in Stoker, please report it:"));
+            bug.printStackTrace(session.err());
+            return ExitCode.FAILURE;
+        }
     }
 
     /// Moves options that stand before the verb behind it.
@@ -160,6 +184,11 @@ public final class CommandTree {
         CommandLine line = new CommandLine(spec(verb, path));
         Arguments arguments = new Arguments(line.parseArgs(rest.toArray(String[]::new)), command);
         arguments.text("-o").ifPresent(OutputFormat::named);
+        // The option may have come from a file of arguments.
+        if (asksForJson(List.of("-o", arguments.text("-o").orElse("")))
+                || arguments.has("--json")) {
+            ((SafeOutput) session.out()).expectJson();
+        }
         if (alias.isPresent() && alias.get().optionsOnly() && !arguments.positionals().isEmpty()) {
             throw CliFailure.usage("unexpected argument " + arguments.positionals().getFirst());
         }
@@ -215,7 +244,7 @@ public final class CommandTree {
         return spec;
     }
 
-    private static int misuse(CommandLine.ParameterException misuse, Session session) {
+    private static CliFailure misuse(CommandLine.ParameterException misuse) {
         CommandLine line = misuse.getCommandLine();
         String message = String.valueOf(misuse.getMessage()).lines().findFirst().orElse("");
         if (misuse instanceof CommandLine.UnmatchedArgumentException unmatched) {
@@ -226,13 +255,13 @@ public final class CommandTree {
                             ? "unknown option " + word + Suggestions.hint(word, known)
                             : "unexpected argument " + word;
         }
-        session.say(session.errInk().red("error: ") + message);
+
         if (misuse instanceof CommandLine.UnmatchedArgumentException
                 && line.getCommandSpec().userObject() instanceof Verb verb
                 && verb.takesCommand()) {
-            session.say("  Put `--` before a command and its options.");
+            message += "\n  Put `--` before a command and its options.";
         }
-        session.say("  `%s --help` shows how it is used.".formatted(line.getCommandName()));
-        return ExitCode.USAGE;
+        return CliFailure.usage(
+                message + "\n  `%s --help` shows how it is used.".formatted(line.getCommandName()));
     }
 }

@@ -39,4 +39,19 @@ public final class ExitCode {
     public static final int BROKEN_PIPE = 141;
 
     private ExitCode() {}
+
+    /// {@return the code of an error for which no controller has given one}
+    static String word(int exitCode) {
+        return switch (exitCode) {
+            case USAGE -> "usage";
+            case NOT_FOUND -> "not_found";
+            case CONFLICT -> "conflict";
+            case NOT_ALLOWED -> "not_allowed";
+            case UNREACHABLE -> "unreachable";
+            case UNSCHEDULABLE -> "unschedulable";
+            case TIMEOUT -> "timeout";
+            case INTERRUPTED -> "interrupted";
+            default -> "failed";
+        };
+    }
 }

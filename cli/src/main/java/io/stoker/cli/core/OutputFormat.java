@@ -42,4 +42,9 @@ public enum OutputFormat {
     public boolean forPeople() {
         return this == TABLE || this == WIDE;
     }
+
+    /// {@return whether it shows all fields of an object}
+    public boolean isDocument() {
+        return this == JSON || this == JSONL || this == YAML;
+    }
 }

@@ -13,6 +13,9 @@ final class SafeOutput extends PrintStream {
 
     private final PrintStream raw;
     private final boolean colour;
+    private boolean json;
+    private boolean written;
+    private String ending = "";
 
     SafeOutput(PrintStream raw, boolean colour) {
         super(raw, false, StandardCharsets.UTF_8);
@@ -24,6 +27,29 @@ final class SafeOutput extends PrintStream {
         return raw;
     }
 
+    void expectJson() {
+        json = true;
+    }
+
+    boolean expectsJson() {
+        return json;
+    }
+
+    boolean isEmpty() {
+        return !written;
+    }
+
+    void endOnError(String text) {
+        ending = text;
+    }
+
+    /// Prints a line that begins outside of any document.
+    void printError(String line) {
+        print(ending);
+        ending = "";
+        println(line);
+    }
+
     @Override
     public void write(int one) {
         write(new byte[] {(byte) one}, 0, 1);
@@ -31,6 +57,7 @@ final class SafeOutput extends PrintStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
+        written = true;
         int end = offset + length;
         int from = offset;
         for (int i = offset; i < end; i++) {

@@ -1,6 +1,7 @@
 package io.stoker.cli.core;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.spec.json.JsonWriter;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -72,6 +73,24 @@ public record Session(
     /// Says something to the person, on standard error.
     public void say(String message) {
         err.println(message);
+    }
+
+    /// Reports an error: in words on standard error, and with `-o json` also on standard output.
+    ///
+    /// @return its exit code
+    public int fail(CliFailure failure) {
+        say(errInk().red("error: ") + failure.words());
+        if (out instanceof SafeOutput safe && safe.expectsJson()) {
+            safe.printError(JsonWriter.line(failure.json()));
+        }
+        return failure.exitCode();
+    }
+
+    /// Names the text that closes a half-printed JSON document if an error comes; empty for none.
+    public void endOnError(String text) {
+        if (out instanceof SafeOutput safe) {
+            safe.endOnError(text);
+        }
     }
 
     /// {@return the name of who runs the verb, empty when nothing tells it}

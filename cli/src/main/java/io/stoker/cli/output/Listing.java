@@ -16,6 +16,7 @@ import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.text.CsvText;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -152,11 +153,7 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     /// {@return the query, which asks only for the fields that this format shows} The columns must
     /// read the item's name too.
     public Query narrow(Query query, OutputFormat format) {
-        boolean whole =
-                switch (format) {
-                    case JSON, JSONL, YAML -> true;
-                    case TABLE, WIDE, CSV, NAME -> false;
-                };
+        boolean whole = format.isDocument();
         Set<String> paths = new LinkedHashSet<>();
         for (Column<T> column : columns) {
             if (column.mayShow(format)) {
@@ -265,6 +262,42 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
             case YAML -> session.out().print(YamlWriter.write(json));
             case TABLE, WIDE, NAME, CSV -> text.run();
         }
+    }
+
+    /// Prints what a verb has made, changed or deleted: the object, or a line for people.
+    public static void report(Arguments arguments, Session session, Json object, String line) {
+        printDocument(session, format(arguments), object, () -> session.out().println(line));
+    }
+
+    /// {@return what is printed of an action that leaves no object to show}
+    ///
+    /// @param object as `-o name` prints it, such as `secret/hf`
+    public static Json done(String action, String object) {
+        Map<String, Json> fields = new LinkedHashMap<>();
+        fields.put("kind", Json.of("Done"));
+        fields.put("action", Json.of(action));
+        fields.put("object", Json.of(object));
+        return new Json.Obj(fields);
+    }
+
+    /// {@return an object's last state, with what only the reply to its submission has}
+    public static Json withSubmission(Json last, Json submitted) {
+        Map<String, Json> fields = new LinkedHashMap<>(last.fields());
+        for (String key : List.of("cluster", "workflow", "warnings")) {
+            if (!submitted.at(key).absent()) {
+                fields.put(key, submitted.at(key));
+            }
+        }
+        return new Json.Obj(fields);
+    }
+
+    /// Prints an object after a wait for it, if a document is asked for. After a stream of lines,
+    /// JSON is one more line.
+    public static void printFinal(Arguments arguments, Session session, Json object) {
+        OutputFormat format = format(arguments);
+        boolean line = format == OutputFormat.JSON && arguments.has("-f");
+        printDocument(session, line ? OutputFormat.JSONL : format, object, () -> {});
+        session.out().flush();
     }
 
     void table(Session session, boolean wide, List<T> items) {

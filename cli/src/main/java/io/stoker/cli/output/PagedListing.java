@@ -76,6 +76,7 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
                             (shown + i == 0 ? "\n    " : ",\n    ")
                                     + JsonWriter.pretty(items.get(i)).replace("\n", "\n    "));
         }
+        session.endOnError(ITEMS_END + "\n");
     }
 
     private void yaml(Json page, List<Json> items) {
@@ -110,6 +111,7 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
             table();
         }
         if (format == OutputFormat.JSON) {
+            session.endOnError("");
             session.out().println((shown == 0 ? "" : "\n  ") + ITEMS_END);
         }
         Listing.noteCut(session, shown, total);

@@ -33,8 +33,7 @@ public final class EachName {
                     failure.words().startsWith(subject + " ")
                             || failure.words().startsWith(subject + ": ");
             String prefix = named ? "" : subject + ": ";
-            session.say(session.errInk().red("error: ") + prefix + failure.words());
-            exitCode = failure.exitCode();
+            exitCode = session.fail(failure.reworded(prefix + failure.words()));
         }
         return exitCode;
     }

@@ -306,7 +306,11 @@ class FollowTest {
                 "event: events\ndata: {\"items\":[%s],\"skipped\":0}\n\n".formatted(items));
 
         assertThat(shell.run("events", "-f").out()).hasLineCount(1).contains("JobStarted");
-        assertThat(shell.run("events", "-f", "-o", "jsonl").out()).hasLineCount(4);
+        assertThat(shell.run("events", "-f", "-o", "jsonl").out().lines())
+                .hasSize(5)
+                .last()
+                .asString()
+                .contains("\"code\":\"unreachable\"");
     }
 
     @Test

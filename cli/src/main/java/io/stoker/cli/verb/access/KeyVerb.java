@@ -70,7 +70,7 @@ public final class KeyVerb {
                         List.of("stoker key delete 4f0c2a9e"),
                         spec -> {
                             Options.words(spec, "ID...", "Ids, as `stoker key list` shows them.");
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         KeyVerb::revoke));
     }
@@ -165,7 +165,11 @@ public final class KeyVerb {
         StokerClient client = Servers.client(arguments, session);
         for (String id : arguments.names("key")) {
             client.keys().revoke(id);
-            session.out().println("key " + id + " is revoked");
+            Listing.report(
+                    arguments,
+                    session,
+                    Listing.done("delete", "key/" + id),
+                    "key " + id + " is revoked");
         }
         return ExitCode.OK;
     }

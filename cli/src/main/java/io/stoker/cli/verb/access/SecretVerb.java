@@ -15,6 +15,7 @@ import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.attach.HiddenInput;
 import io.stoker.client.Query;
+import io.stoker.client.Reply;
 import io.stoker.client.Secrets;
 import io.stoker.model.access.UserSecret;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public final class SecretVerb {
                         spec -> {
                             Options.words(spec, "NAME", "Its name in the job key `secrets`.");
                             declareUser(spec);
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         SecretVerb::set),
                 Verb.of(
@@ -66,7 +67,7 @@ public final class SecretVerb {
                         spec -> {
                             Options.words(spec, "NAME...", "Names of secrets.");
                             declareUser(spec);
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         SecretVerb::delete));
     }
@@ -90,11 +91,14 @@ public final class SecretVerb {
             throw CliFailure.usage(
                     "expected one name of at most 100 letters, digits and ._@-; the value is read from standard input");
         }
-        Secret secret =
+        Reply<Secret> secret =
                 secrets(arguments, session)
-                        .set(words.getFirst(), HiddenInput.read("value", session))
-                        .value();
-        session.out().printf("Set secret %s of %s.%n", secret.name(), secret.owner());
+                        .set(words.getFirst(), HiddenInput.read("value", session));
+        Listing.report(
+                arguments,
+                session,
+                secret.json(),
+                "Set secret %s of %s.".formatted(secret.value().name(), secret.value().owner()));
         return ExitCode.OK;
     }
 
@@ -123,7 +127,11 @@ public final class SecretVerb {
                 session,
                 name -> {
                     secrets.delete(name);
-                    session.out().printf("Deleted secret %s.%n", name);
+                    Listing.report(
+                            arguments,
+                            session,
+                            Listing.done("delete", "secret/" + name),
+                            "Deleted secret %s.".formatted(name));
                 });
     }
 }

@@ -195,7 +195,7 @@ public final class TokenVerb {
                 List.of("stoker token delete 4f0c2a9e"),
                 spec -> {
                     Options.words(spec, "ID...", "Ids, as `stoker token list` shows them.");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 TokenVerb::revoke);
     }
@@ -208,7 +208,11 @@ public final class TokenVerb {
         for (String id : arguments.names("token")) {
             List<String> keys = keysMadeBy(id, client);
             client.tokens().revoke(id);
-            session.out().println("token " + id + " is revoked");
+            Listing.report(
+                    arguments,
+                    session,
+                    Listing.done("delete", "token/" + id),
+                    "token " + id + " is revoked");
             keys.forEach(key -> session.say("  So is its key " + key + "."));
         }
         return ExitCode.OK;

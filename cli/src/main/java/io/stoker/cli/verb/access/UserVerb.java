@@ -73,7 +73,7 @@ public final class UserVerb {
                             "CODE",
                             "From that sign-in. Cluster administrators need none.",
                             "--code");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 UserVerb::link);
     }
@@ -86,9 +86,13 @@ public final class UserVerb {
         }
         var request =
                 new OidcUserRequest(names.getFirst(), subject, arguments.textOrNull("--code"));
-        OidcUser linked = Servers.client(arguments, session).users().link(request).value();
-        session.out()
-                .printf("user %s is linked to an account of %s%n", linked.name(), linked.issuer());
+        Reply<OidcUser> linked = Servers.client(arguments, session).users().link(request);
+        Listing.report(
+                arguments,
+                session,
+                linked.json(),
+                "user %s is linked to an account of %s"
+                        .formatted(linked.value().name(), linked.value().issuer()));
         return ExitCode.OK;
     }
 
@@ -99,7 +103,7 @@ public final class UserVerb {
                 List.of("stoker user delete ada"),
                 spec -> {
                     Options.words(spec, "USER...", "Names of users who have no jobs left.");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 (arguments, session) -> {
                     List<String> names = names(arguments);
@@ -110,7 +114,11 @@ public final class UserVerb {
                             session,
                             each -> {
                                 users.delete(each);
-                                session.out().printf("user %s was deleted%n", each);
+                                Listing.report(
+                                        arguments,
+                                        session,
+                                        Listing.done("delete", "user/" + each),
+                                        "user %s was deleted".formatted(each));
                             });
                 });
     }

@@ -7,10 +7,12 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Nodes;
+import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
@@ -42,7 +44,7 @@ public final class DecommissionVerb extends NamedVerb {
                 "--no-wait");
         Options.flag(spec, "Undo it: the node takes work, or may register again.", "--cancel");
         Options.text(spec, "TEXT", "Reason, shown with the node.", "--reason");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -59,7 +61,11 @@ public final class DecommissionVerb extends NamedVerb {
                     session,
                     name -> {
                         nodes.cancelDecommission(name);
-                        session.out().printf("node %s is no longer decommissioned%n", name);
+                        Listing.report(
+                                arguments,
+                                session,
+                                Listing.done("cancel-decommission", "node/" + name),
+                                "node %s is no longer decommissioned".formatted(name));
                     });
         }
         List<String> started = new ArrayList<>();
@@ -69,26 +75,34 @@ public final class DecommissionVerb extends NamedVerb {
                         names,
                         session,
                         name -> {
-                            Node node =
+                            Reply<Node> reply =
                                     nodes.decommission(
-                                                    name,
-                                                    arguments.has("--requeue"),
-                                                    arguments.textOrNull("--reason"))
-                                            .value();
+                                            name,
+                                            arguments.has("--requeue"),
+                                            arguments.textOrNull("--reason"));
+                            Node node = reply.value();
                             started.add(node.metadata().name());
-                            session.out()
-                                    .printf(
-                                            "node %s is being decommissioned; jobs on it: %d%n",
-                                            node.metadata().name(), node.status().jobs().size());
+                            String line =
+                                    "node %s is being decommissioned; jobs on it: %d"
+                                            .formatted(
+                                                    node.metadata().name(),
+                                                    node.status().jobs().size());
+                            if (arguments.has("--no-wait")
+                                    || !Listing.format(arguments).isDocument()) {
+                                Listing.report(arguments, session, reply.json(), line);
+                            } else {
+                                session.say(line);
+                            }
                         });
         session.out().flush();
         if (!arguments.has("--no-wait")) {
-            started.forEach(name -> await(client, name, session));
+            started.forEach(name -> await(client, name, arguments, session));
         }
         return code;
     }
 
-    private static void await(StokerClient client, String name, Session session) {
+    private static void await(
+            StokerClient client, String name, Arguments arguments, Session session) {
         Reconnect reconnect = new Reconnect(client, session);
         try {
             while (reconnect.read(() -> client.nodes().get(name)).value().status().drained()) {
@@ -98,7 +112,12 @@ public final class DecommissionVerb extends NamedVerb {
             if (!problem.code().equals("unknown_node")) {
                 throw problem;
             }
-            session.out().printf("node %s was removed; stop its agent%n", name);
+
+            Listing.report(
+                    arguments,
+                    session,
+                    Listing.done("decommission", "node/" + name),
+                    "node %s was removed; stop its agent".formatted(name));
             return;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -104,8 +104,7 @@ public final class EventsVerb extends NamedVerb {
             while (true) {
                 Optional<EventStream.Message> message = stream.next();
                 if (message.isEmpty()) {
-                    session.say("the controller closed the stream");
-                    return ExitCode.UNREACHABLE;
+                    throw new CliFailure(ExitCode.UNREACHABLE, "the controller closed the stream");
                 }
                 Json json = message.get().data();
                 EventBatch batch = RecordJson.read(json, EventBatch.class);

@@ -17,6 +17,7 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
+import io.stoker.client.Reply;
 import io.stoker.spec.document.Suggestions;
 import java.util.List;
 import java.util.Locale;
@@ -74,20 +75,24 @@ public final class FaultVerb {
                     Options.text(
                             spec, "TIME", "Duration, such as 30s; random by default.", "--for");
                     Options.text(spec, "TEXT", "Message shown with the fault.", "--message");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 FaultVerb::inject);
     }
 
     private static int inject(Arguments arguments, Session session) {
         NewFault fault = request(arguments);
-        FaultInjection reply = Servers.client(arguments, session).faults().inject(fault).value();
-        session.out()
-                .printf(
-                        "fault %s injected into %s%s%n",
-                        reply.faultKind(),
-                        reply.node(),
-                        reply.gpu() == null ? "" : " GPU " + reply.gpu());
+        Reply<FaultInjection> reply = Servers.client(arguments, session).faults().inject(fault);
+        FaultInjection made = reply.value();
+        Listing.report(
+                arguments,
+                session,
+                reply.json(),
+                "fault %s injected into %s%s"
+                        .formatted(
+                                made.faultKind(),
+                                made.node(),
+                                made.gpu() == null ? "" : " GPU " + made.gpu()));
         return ExitCode.OK;
     }
 
@@ -144,7 +149,7 @@ public final class FaultVerb {
                         "stoker fault list --open -o name | xargs stoker fault delete"),
                 spec -> {
                     Options.words(spec, "FAULT...", "Numbers of faults.");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 FaultVerb::clear);
     }
@@ -154,8 +159,11 @@ public final class FaultVerb {
                 arguments.names(
                         "fault",
                         "expected the number of a fault; `stoker fault list --open` lists them")) {
-            Servers.client(arguments, session).faults().clear(id);
-            session.out().println("fault " + id + " closed");
+            Listing.report(
+                    arguments,
+                    session,
+                    Servers.client(arguments, session).faults().clear(id).json(),
+                    "fault " + id + " closed");
         }
         return ExitCode.OK;
     }

@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class MarkLostVerb extends NamedVerb {
                 spec,
                 "NODE...",
                 "Nodes that are switched off. A job that still runs there would run twice.");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -37,8 +38,11 @@ public final class MarkLostVerb extends NamedVerb {
         }
         StokerClient client = Servers.client(arguments, session);
         for (String node : arguments.positionals()) {
-            client.nodes().markLost(node);
-            session.out().println("node " + node + " is lost");
+            Listing.report(
+                    arguments,
+                    session,
+                    client.nodes().markLost(node).json(),
+                    "node " + node + " is lost");
         }
         return ExitCode.OK;
     }

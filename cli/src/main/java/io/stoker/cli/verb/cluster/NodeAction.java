@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.client.RecordJson;
 import io.stoker.api.node.Node;
 import io.stoker.api.policy.NewReservation;
 import io.stoker.api.policy.Reservation;
@@ -9,11 +10,13 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.client.Query;
+import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.text.Plural;
@@ -68,7 +71,7 @@ public record NodeAction(boolean draining) implements Verb {
             Options.text(spec, "TEXT", "Reason, shown with the node.", "--reason");
             Options.flag(spec, "Return when the nodes are empty.", "-W", "--wait");
         }
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -88,12 +91,22 @@ public record NodeAction(boolean draining) implements Verb {
                         nodes,
                         session,
                         node -> {
-                            session.out().println(change(client, node, arguments));
+                            Change done = change(client, node, arguments);
+if (arguments.has("-W") && Listing.format(arguments).isDocument()) {
+session.say(done.line());
+} else {
+Listing.report(arguments, session, done.object().json(), done.line());
+}
                             changed.add(node);
                         });
         session.out().flush();
         if (arguments.has("-W")) {
-            changed.forEach(node -> awaitEmpty(client, node, session));
+            for (String node : changed) {
+awaitEmpty(client, node, session);
+if (Listing.format(arguments).isDocument()) {
+Listing.printFinal(arguments, session, RecordJson.write(find(client, node)));
+}
+}
         }
         return code;
     }
@@ -123,40 +136,52 @@ public record NodeAction(boolean draining) implements Verb {
         }
     }
 
-    private String change(StokerClient client, String node, Arguments arguments) {
+    /// @param object the node, or the reservation of `--at`
+    private record Change(Reply<?> object, String line) {}
+
+    private Change change(StokerClient client, String node, Arguments arguments) {
         if (draining && arguments.text("--at").isPresent()) {
             return drainAt(client, node, arguments.text("--at").get(), arguments);
         }
         if (!draining) {
             return undrain(client, node);
         }
-        Node changed = client.nodes().drain(node, arguments.textOrNull("--reason")).value();
+        Reply<Node> reply = client.nodes().drain(node, arguments.textOrNull("--reason"));
+        Node changed = reply.value();
         String name = changed.metadata().name();
         int jobs = changed.status().jobs().size();
-        return "node %s is %s"
-                .formatted(
-                        name,
-                        jobs == 0
-                                ? "drained"
-                                : "draining: " + Plural.of(jobs, "job") + " still there");
+        return new Change(
+                reply,
+                "node %s is %s"
+                        .formatted(
+                                name,
+                                jobs == 0
+                                        ? "drained"
+                                        : "draining: " + Plural.of(jobs, "job") + " still there"));
     }
 
     /// Ends one drain. That of `--at` comes last, because it may be for other work.
-    private static String undrain(StokerClient client, String node) {
+    private static Change undrain(StokerClient client, String node) {
         Node found = find(client, node);
         String name = found.metadata().name();
         boolean scheduled = hasScheduledDrain(client, name);
+        String accepts = "node %s accepts jobs again".formatted(name);
         if (scheduled && !found.status().drained()) {
-            client.reservations().delete("drain-" + name);
-        } else if ("NODE_TEST"
-                .equals(client.nodes().undrain(node).value().status().drainSource())) {
-            return "node %s accepts jobs once its node test has passed; undrain it again to skip the test"
-                    .formatted(name);
-        } else if (scheduled) {
-            return "node %s still has the drain of `drain --at`; undrain it again to end that too"
-                    .formatted(name);
+            return new Change(client.reservations().delete("drain-" + name), accepts);
         }
-        return "node %s accepts jobs again".formatted(name);
+        Reply<Node> reply = client.nodes().undrain(node);
+        if ("NODE_TEST".equals(reply.value().status().drainSource())) {
+            return new Change(
+                    reply,
+                    "node %s accepts jobs once its node test has passed; undrain it again to skip the test"
+                            .formatted(name));
+        }
+        return new Change(
+                reply,
+                scheduled
+                        ? "node %s still has the drain of `drain --at`; undrain it again to end that too"
+                                .formatted(name)
+                        : accepts);
     }
 
     /// A suspended node can be drained too, but only a list shows it.
@@ -195,7 +220,7 @@ public record NodeAction(boolean draining) implements Verb {
     }
 
     /// A drain to come is maintenance without an end: it ends when it is deleted.
-    private static String drainAt(
+    private static Change drainAt(
             StokerClient client, String node, String at, Arguments arguments) {
         String name =
                 node.matches("\\d+") ? client.nodes().get(node).value().metadata().name() : node;
@@ -214,8 +239,10 @@ public record NodeAction(boolean draining) implements Verb {
                         null,
                         null,
                         arguments.textOrNull("--reason"));
-        Reservation made = client.reservations().create(window).value();
-        return "node %s drains at %s; until then a job starts there only if it ends in time (undo: `stoker reservation delete drain-%s`)"
-                .formatted(name, made.status().startAt(), name);
+        Reply<Reservation> made = client.reservations().create(window);
+        return new Change(
+                made,
+                "node %s drains at %s; until then a job starts there only if it ends in time (undo: `stoker reservation delete drain-%s`)"
+                        .formatted(name, made.value().status().startAt(), name));
     }
 }

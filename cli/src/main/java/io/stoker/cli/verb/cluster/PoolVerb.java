@@ -86,7 +86,7 @@ public final class PoolVerb {
                         List.of("stoker pool delete gpu"),
                         spec -> {
                             Options.words(spec, "POOL...", "Names of pools.");
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         PoolVerb::delete));
     }
@@ -209,18 +209,22 @@ public final class PoolVerb {
                 arguments.names("pool", "expected the name of a pool; `stoker pools` lists them"),
                 session,
                 name -> {
+                    Reply<NodePool> gone = pools.delete(name);
                     List<String> left =
-                            pools.delete(name).value().status().nodes().stream()
+                            gone.value().status().nodes().stream()
                                     .map(NodePool.Member::name)
                                     .toList();
-                    session.out()
-                            .printf(
-                                    "pool %s deleted%s%n",
-                                    name,
-                                    left.isEmpty()
-                                            ? ""
-                                            : "; these nodes were not suspended: "
-                                                    + HostList.of(left));
+                    Listing.report(
+                            arguments,
+                            session,
+                            gone.json(),
+                            "pool %s deleted%s"
+                                    .formatted(
+                                            name,
+                                            left.isEmpty()
+                                                    ? ""
+                                                    : "; these nodes were not suspended: "
+                                                            + HostList.of(left)));
                 });
     }
 

@@ -176,17 +176,21 @@ public final class QueueVerb {
                 List.of("stoker queue " + name + " research/vision"),
                 spec -> {
                     Options.words(spec, "QUEUE...", "Names of queues.");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 (arguments, session) -> {
                     for (String each :
                             arguments.names(
                                     "queue",
                                     "expected the name of a queue; `stoker queue list` lists them")) {
-                        Queue changed =
-                                change.apply(Servers.client(arguments, session).queues(), each)
-                                        .value();
-                        session.out().printf("queue %s is %s%n", changed.metadata().name(), done);
+                        Reply<Queue> changed =
+                                change.apply(Servers.client(arguments, session).queues(), each);
+                        Listing.report(
+                                arguments,
+                                session,
+                                changed.json(),
+                                "queue %s is %s"
+                                        .formatted(changed.value().metadata().name(), done));
                     }
                     return ExitCode.OK;
                 });

@@ -102,7 +102,7 @@ public final class ReservationVerb {
                     Options.text(spec, "NAMES", "Queues that may use it, with commas.", "--queues");
                     Options.text(spec, "NAMES", "Users who may use it, with commas.", "--users");
                     Options.text(spec, "TEXT", "Description of the reservation.", "--note");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 ReservationVerb::create);
     }
@@ -126,9 +126,8 @@ public final class ReservationVerb {
                         words(arguments, "--queues"),
                         words(arguments, "--users"),
                         arguments.textOrNull("--note"));
-        Reservation made =
-                Servers.client(arguments, session).reservations().create(request).value();
-        session.out().println("reservation " + line(made));
+        Reply<Reservation> made = Servers.client(arguments, session).reservations().create(request);
+        Listing.report(arguments, session, made.json(), "reservation " + line(made.value()));
         return ExitCode.OK;
     }
 
@@ -190,7 +189,7 @@ public final class ReservationVerb {
                 List.of("stoker reservation delete demo"),
                 spec -> {
                     Options.words(spec, "NAME...", "Names of reservations.");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 ReservationVerb::delete);
     }
@@ -200,9 +199,11 @@ public final class ReservationVerb {
                 arguments.names(
                         "reservation",
                         "expected the name of a reservation; `stoker reservation list` lists them")) {
-            Reservation gone =
-                    Servers.client(arguments, session).reservations().delete(name).value();
-            session.out().printf("reservation %s deleted%n", gone.metadata().name());
+            Listing.report(
+                    arguments,
+                    session,
+                    Servers.client(arguments, session).reservations().delete(name).json(),
+                    "reservation %s deleted".formatted(name));
         }
         return ExitCode.OK;
     }

@@ -7,6 +7,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
@@ -22,12 +23,15 @@ import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.FileRights;
 import io.stoker.protocol.files.FolderEntry;
 import io.stoker.protocol.files.PieceInput;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,7 +72,7 @@ public final class CpVerb extends NamedVerb {
                 "--attempt");
         Options.flag(spec, "Copy what can be read of a partial result.", "--partial");
         Options.flag(spec, "Copy its newest checkpoint in place of its result.", "--checkpoint");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -96,7 +100,7 @@ public final class CpVerb extends NamedVerb {
         source[0] = new JobNames(client, session).one(source[0], JobNames.Match.NEWEST);
         Path local = session.path(words.getLast());
         if (client.jobs().get(source[0]).value().status().tasks() != null) {
-            return copyTasks(client, source, query, local, session);
+            return copyTasks(client, source, query, local, arguments, session);
         }
         Copied copied =
                 copy(
@@ -114,7 +118,7 @@ public final class CpVerb extends NamedVerb {
                             : "job %s has written no file to $STOKER_OUTPUT_DIR or its own directory; what it wrote to a `workdir` of the node stays there"
                                     .formatted(source[0]));
         }
-        return report(copied, session);
+        return report(copied, arguments, session);
     }
 
     private static int copyVersion(
@@ -135,10 +139,22 @@ public final class CpVerb extends NamedVerb {
                         local,
                         true,
                         session),
+                arguments,
                 session);
     }
 
-    private static int report(Copied copied, Session session) {
+    private static void printTotals(
+            List<Copied> copied, Path target, Arguments arguments, Session session) {
+        Map<String, Json> fields = new LinkedHashMap<>();
+        fields.put("kind", Json.of("Copy"));
+        fields.put("path", Json.of(target.toString()));
+        fields.put("files", Json.of(copied.stream().mapToLong(Copied::files).sum()));
+        fields.put("bytes", Json.of(copied.stream().mapToLong(Copied::bytes).sum()));
+        Listing.printFinal(arguments, session, new Json.Obj(fields));
+    }
+
+    private static int report(Copied copied, Arguments arguments, Session session) {
+        printTotals(List.of(copied), copied.target(), arguments, session);
         session.say(
                 "Copied %s (%s) to %s."
                         .formatted(
@@ -157,7 +173,12 @@ public final class CpVerb extends NamedVerb {
 
     /// Each task that has run gets the folder of its index. One that fails does not end the others.
     private static int copyTasks(
-            StokerClient client, String[] source, Query query, Path local, Session session) {
+            StokerClient client,
+            String[] source,
+            Query query,
+            Path local,
+            Arguments arguments,
+            Session session) {
         List<TaskSummary> all = client.jobs().tasks(source[0], Integer.MAX_VALUE).values();
         List<TaskSummary> ran = all.stream().filter(task -> task.attempt() > 0).toList();
         List<Copied> copied = new ArrayList<>();
@@ -176,7 +197,13 @@ public final class CpVerb extends NamedVerb {
                         && OF_ALL_TASKS.contains(refused.kind())) {
                     throw refused;
                 }
-                session.say("task %s: %s".formatted(task.name(), failed.getMessage()));
+                CliFailure failure =
+                        failed instanceof ClientException refused
+                                ? CliFailure.of(refused)
+                                : (CliFailure) failed;
+                session.fail(
+                        failure.reworded(
+                                "task %s: %s".formatted(task.name(), failed.getMessage())));
             }
         }
         session.say(
@@ -191,6 +218,7 @@ public final class CpVerb extends NamedVerb {
                                         ? " Not run, or no longer recorded: %d."
                                                 .formatted(all.size() - ran.size())
                                         : ""));
+        printTotals(copied, local, arguments, session);
         boolean nothing = copied.stream().allMatch(one -> one.files() == 0 && source[1].isEmpty());
         return nothing || copied.size() < ran.size() ? ExitCode.FAILURE : ExitCode.OK;
     }

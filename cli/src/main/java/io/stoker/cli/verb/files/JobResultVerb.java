@@ -5,6 +5,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
@@ -24,7 +25,7 @@ abstract class JobResultVerb extends NamedVerb {
     @Override
     public final void declare(CommandSpec spec) {
         Options.words(spec, "JOB", JobNames.UNIQUE_HELP + ".");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -37,6 +38,10 @@ abstract class JobResultVerb extends NamedVerb {
                 .each(
                         arguments.names("job"),
                         JobNames.Match.ONLY,
-                        (id, _) -> session.say(change(client.jobs(), id)));
+                        (id, _) -> {
+                            session.say(change(client.jobs(), id));
+                            Listing.printFinal(
+                                    arguments, session, Listing.done(name(), "job/" + id));
+                        });
     }
 }

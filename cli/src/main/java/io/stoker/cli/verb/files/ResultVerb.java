@@ -90,7 +90,7 @@ public final class ResultVerb {
                         List.of("stoker result delete model:1", "stoker result delete model"),
                         spec -> {
                             Options.words(spec, ONE + "...", "Results or versions.");
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         ResultVerb::delete));
     }
@@ -103,7 +103,7 @@ public final class ResultVerb {
                 spec -> {
                     Options.words(spec, "NAME", "Your result.");
                     Options.texts(spec, "USER,queue:QUEUE", "Users and queues.", "--with");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 (arguments, session) -> share(arguments, session, shares));
     }
@@ -277,12 +277,16 @@ public final class ResultVerb {
             throw CliFailure.usage(
                     "expected a name without a version, and --with, such as `model --with bob,queue:nlp`");
         }
-        ResultVersions result =
+        Reply<ResultVersions> reply =
                 Servers.client(arguments, session)
                         .results()
-                        .share(name.name(), query(name, session), with, shares)
-                        .value();
-        session.out().printf("%s/%s is %s.%n", result.owner(), result.name(), audience(result));
+                        .share(name.name(), query(name, session), with, shares);
+        ResultVersions result = reply.value();
+        Listing.report(
+                arguments,
+                session,
+                reply.json(),
+                "%s/%s is %s.".formatted(result.owner(), result.name(), audience(result)));
         return ExitCode.OK;
     }
 
@@ -299,7 +303,11 @@ public final class ResultVerb {
                 text -> {
                     VersionName name = parse(text);
                     results.delete(name.name(), query(name, session));
-                    session.out().printf("Deleted %s.%n", text);
+                    Listing.report(
+                            arguments,
+                            session,
+                            Listing.done("delete", "result/" + text),
+                            "Deleted %s.".formatted(text));
                 });
     }
 }

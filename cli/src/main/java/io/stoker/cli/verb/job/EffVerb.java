@@ -16,7 +16,6 @@ import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
-import io.stoker.spec.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,8 +33,7 @@ public final class EffVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", JobNames.HELP + ".");
-        Options.text(spec, "FORMAT", "table for text, or json.", "-o", "--output");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -45,8 +43,8 @@ public final class EffVerb extends NamedVerb {
         String id = new JobNames(client, session).one(word, JobNames.Match.NEWEST);
         OutputFormat format = Listing.format(arguments);
         Reply<Efficiency> reply = client.jobs().efficiency(id);
-        if (format == OutputFormat.JSON) {
-            session.out().println(JsonWriter.pretty(reply.json()));
+        if (format.isDocument()) {
+            Listing.printDocument(session, format, reply.json(), () -> {});
             return ExitCode.OK;
         }
         Efficiency use = reply.value();

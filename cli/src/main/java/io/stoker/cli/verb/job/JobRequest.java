@@ -348,12 +348,13 @@ public record JobRequest(
             return call.get();
         } catch (ClientException failed) {
             if (failed.kind() == ClientException.Kind.INVALID) {
-                throw CliFailure.usage(
-                        (origin.isEmpty() ? "" : origin + ": ")
-                                + (asWritten && sent.equals(body)
-                                                ? failed
-                                                : failed.withoutPositions())
-                                        .getMessage());
+                throw CliFailure.of(failed)
+                        .reworded(
+                                (origin.isEmpty() ? "" : origin + ": ")
+                                        + (asWritten && sent.equals(body)
+                                                        ? failed
+                                                        : failed.withoutPositions())
+                                                .getMessage());
             }
             throw failed;
         }
@@ -415,7 +416,7 @@ public record JobRequest(
         Map<String, Json> together =
                 new LinkedHashMap<>(target.getOrDefault(key, Json.NULL).fields());
         together.putAll(value.fields());
-        target.put(key, together.isEmpty() ? value : new Json.Obj(together));
+        target.put(key, value instanceof Json.Obj ? new Json.Obj(together) : value);
     }
 
     private static String synonym(String key) {

@@ -13,6 +13,7 @@ import io.stoker.cli.verb.WaitNotes;
 import io.stoker.client.Jobs;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,11 @@ public final class JobWatch {
         } catch (ClientException unknown) {
             return Optional.empty();
         }
+    }
+
+    /// {@return the job as `stoker job -o json` shows it}
+    Json current(String id) {
+        return new Reconnect(client, session).read(() -> client.jobs().get(id)).json();
     }
 
     Job awaitEnd(String id) throws IOException {

@@ -7,7 +7,6 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
@@ -92,9 +91,7 @@ public final class LogsVerb extends NamedVerb {
                 "--grep");
         Options.flag(spec, "Show when each line was printed.", "-t", "--times");
         Options.text(spec, "N", "An earlier attempt; default the newest.", "--attempt");
-        Options.text(
-                spec, "FORMAT", "table for text, or json for one object a line.", "-o", "--output");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -273,10 +270,8 @@ public final class LogsVerb extends NamedVerb {
         if (arguments.has("-f") && arguments.has("--attempt")) {
             throw CliFailure.usage("-f follows the newest attempt; leave out --attempt");
         }
-        LineChoice.Form form = LineChoice.Form.TEXT;
-        if (Listing.format(arguments) == OutputFormat.JSON) {
-            form = LineChoice.Form.JSON;
-        } else if (arguments.has("-t")) {
+        LineChoice.Form form = LineChoice.all(Listing.format(arguments)).form();
+        if (form == LineChoice.Form.TEXT && arguments.has("-t")) {
             form = LineChoice.Form.TIMED;
         }
         return new LineChoice(

@@ -124,20 +124,20 @@ public final class ScheduleVerb {
                 List.of("stoker schedule " + name + " nightly"),
                 spec -> {
                     Options.words(spec, "SCHEDULE...", "Names of schedules.");
-                    Options.server(spec);
+                    Options.outputAndServer(spec);
                 },
                 (arguments, session) -> {
                     for (String each :
                             arguments.names(
                                     "schedule",
                                     "expected the name of a schedule; `stoker schedule list` lists them")) {
-                        Schedule changed =
-                                change.apply(Servers.client(arguments, session).schedules(), each)
-                                        .value();
-                        session.out()
-                                .printf(
-                                        "schedule %s %s%n",
-                                        changed.metadata().name(), done.apply(changed));
+                        Reply<Schedule> changed =
+                                change.apply(Servers.client(arguments, session).schedules(), each);
+                        Listing.report(
+                                arguments,
+                                session,
+                                changed.json(),
+                                "schedule %s %s".formatted(each, done.apply(changed.value())));
                     }
                     return ExitCode.OK;
                 });

@@ -2,11 +2,12 @@ package io.stoker.cli.verb.job;
 
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.JobVariables;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
-import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.Note;
 import io.stoker.spec.sbatch.SlurmScript;
@@ -26,24 +27,28 @@ public final class ScriptNotes {
     /// Prints the job file that a script becomes, with a list for each [Fate] as comments.
     ///
     /// @return the exit code
-    static int explain(JobRequest request, Session session) {
+    static int explain(JobRequest request, OutputFormat format, Session session) {
         SlurmScript.Job script =
                 request.script()
                         .orElseThrow(() ->
                                 CliFailure.usage(
                                         "--explain: expected a script that begins with #!, found a job file or a command"
                                                 + "\n  `--dry-run` checks those."));
-        lists(script.notes(), List.of(Fate.values()), session.out());
-        session.out()
-                .print(
-                        YamlWriter.write(
-                                withoutInherited(JsonReader.read(request.body()), session)));
+        // The notes are comments of YAML, which JSON does not have.
+        boolean json = format == OutputFormat.JSON || format == OutputFormat.JSONL;
+        PrintStream notes = json ? session.err() : session.out();
+        lists(script.notes(), List.of(Fate.values()), notes);
+        Listing.printDocument(
+                session,
+                json ? format : OutputFormat.YAML,
+                withoutInherited(JsonReader.read(request.body()), notes, session),
+                () -> {});
         return ExitCode.OK;
     }
 
     /// Takes the submitter's own variables out of a job and prints their names. A value may be a
     /// secret whatever its name, and this output is saved and shared.
-    private static Json withoutInherited(Json job, Session session) {
+    private static Json withoutInherited(Json job, PrintStream notes, Session session) {
         Map<String, Json> variables = new LinkedHashMap<>(job.at("env").fields());
         List<String> inherited =
                 variables.entrySet().stream()
@@ -56,10 +61,9 @@ public final class ScriptNotes {
         if (inherited.isEmpty()) {
             return job;
         }
-        session.out()
-                .printf(
-                        "# from your environment, values not shown; submit this file with:%n#   --export %s%n",
-                        oneLine(String.join(",", inherited)));
+        notes.printf(
+                "# from your environment, values not shown; submit this file with:%n#   --export %s%n",
+                oneLine(String.join(",", inherited)));
         inherited.forEach(variables::remove);
         Map<String, Json> fields = new LinkedHashMap<>(job.fields());
         fields.put("env", new Json.Obj(variables));

@@ -107,10 +107,11 @@ public final class SubmitVerb extends NamedVerb {
     private static boolean waits(Arguments arguments, JobRequest request) {
         boolean waits = arguments.has("-f") || arguments.has("-W");
         // Most jobs are spared the reading of their YAML.
-        if (waits && request.body().contains("schedule")) {
+        if (waits && (request.body().contains("schedule") || request.body().contains("Schedule"))) {
             Json job = new SubmittedFile(request.origin(), request.body()).json();
             if (!job.at("schedule").equals(Json.NULL)
-                    || !job.at("spec.schedule").equals(Json.NULL)) {
+                    || !job.at("spec.schedule").equals(Json.NULL)
+                    || job.at("kind").text().equals("Schedule")) {
                 throw CliFailure.usage(
                         "--wait, --follow: expected a job or workflow, found a schedule, which has nothing to wait for; leave the option out");
             }
@@ -125,7 +126,7 @@ public final class SubmitVerb extends NamedVerb {
                         ? repeated(arguments, session)
                         : request(arguments, session);
         if (arguments.has("--explain")) {
-            return ScriptNotes.explain(request, session);
+            return ScriptNotes.explain(request, Listing.format(arguments), session);
         }
         OutputFormat format = Listing.format(arguments);
         boolean waits = waits(arguments, request);
@@ -148,15 +149,11 @@ public final class SubmitVerb extends NamedVerb {
             return ServiceVerb.submitted(arguments, session, service, reply);
         }
         if (reply.value() instanceof SubmittedWorkflow workflow) {
+            if (waits && !dry) {
+                return await(arguments, session, client, workflow, reply);
+            }
             print(arguments, session, workflow, reply);
-            session.out().flush();
-            return waits && !dry
-                    ? new WorkflowWait(
-                                    client,
-                                    session,
-                                    Optional.of(LineChoice.ALL).filter(_ -> arguments.has("-f")))
-                            .await(workflow)
-                    : ExitCode.OK;
+            return ExitCode.OK;
         }
         Optional<String> chosen = target.choice().flatMap(Choice::cluster);
         Json json =
@@ -171,34 +168,72 @@ public final class SubmitVerb extends NamedVerb {
             return ExitCode.OK;
         }
         String id = Long.toString(job.metadata().id());
-        if (arguments.has("--parsable") || manner.parsable()) {
+        boolean stays = waits || manner.waits();
+        // With `any` the key is new, so a replay is this command's own retry.
+        boolean replayed = reply.replayed() && chosen.isEmpty();
+        if (format.isDocument() && stays) {
+            session.say(submitted(job, target, replayed, true));
+        } else if (!format.isDocument() && (arguments.has("--parsable") || manner.parsable())) {
             // As sbatch prints it.
             session.out().println(id + chosen.map(name -> ";" + name).orElse(""));
         } else if (!manner.quiet() && format.forPeople()) {
-            session.out()
-                    .println(
-                            submitted(
-                                    job,
-                                    target,
-                                    // With `any` the key is new, so a replay is this command's own
-                                    // retry.
-                                    reply.replayed() && chosen.isEmpty(),
-                                    waits));
-        } else if (!manner.quiet()) {
+            session.out().println(submitted(job, target, replayed, waits));
+        } else if (!manner.quiet() || format.isDocument()) {
             JobColumns.listing(session.ink()).printOne(session, format, json, job);
         }
         session.out().flush();
-        if (arguments.has("-f")) {
-            return new LogFollower(client, session).followNew(id, LineChoice.ALL);
-        }
+        return stays ? await(arguments, session, client, id, json) : ExitCode.OK;
+    }
+
+    private static int await(
+            Arguments arguments, Session session, StokerClient client, String id, Json submitted)
+            throws IOException {
+        OutputFormat format = Listing.format(arguments);
         var watch = new JobWatch(client, session);
         int code =
-                waits || manner.waits() ? watch.explainedExitCode(watch.awaitEnd(id)) : ExitCode.OK;
-        if (arguments.has("-W")
+                arguments.has("-f")
+                        ? new LogFollower(client, session).followNew(id, LineChoice.all(format))
+                        : watch.explainedExitCode(watch.awaitEnd(id));
+        if (format.isDocument()) {
+            Listing.printFinal(
+                    arguments, session, Listing.withSubmission(watch.current(id), submitted));
+        } else if (arguments.has("-W")
+                && !arguments.has("-f")
                 && code == ExitCode.OK
                 && format.forPeople()
                 && !arguments.has("--parsable")) {
             session.say("job %s completed".formatted(id));
+        }
+        return code;
+    }
+
+    private static int await(
+            Arguments arguments,
+            Session session,
+            StokerClient client,
+            SubmittedWorkflow workflow,
+            Reply<?> reply)
+            throws IOException {
+        OutputFormat format = Listing.format(arguments);
+        // A cluster that is being upgraded makes no run whose end could be shown.
+        String run = format.isDocument() ? workflow.metadata().id() : null;
+        if (run == null) {
+            print(arguments, session, workflow, reply);
+            session.out().flush();
+        } else {
+            session.say(
+                    "Submitted workflow %s. Its run is %s."
+                            .formatted(workflow.metadata().name(), run));
+        }
+        var wait =
+                new WorkflowWait(
+                        client,
+                        session,
+                        Optional.of(LineChoice.all(format)).filter(_ -> arguments.has("-f")));
+        int code = wait.await(workflow);
+        if (run != null) {
+            Listing.printFinal(
+                    arguments, session, Listing.withSubmission(wait.current(run), reply.json()));
         }
         return code;
     }

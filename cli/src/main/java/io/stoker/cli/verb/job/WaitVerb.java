@@ -8,22 +8,27 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker wait`: waits for the end of jobs.
@@ -46,7 +51,7 @@ public final class WaitVerb extends NamedVerb {
         Options.words(spec, "JOB...", JobNames.UNIQUE_HELP + JobNames.RUN_HELP);
         Options.text(
                 spec, "TIME", "Exit with 124 after this time; the jobs continue.", "--timeout");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     @Override
@@ -60,11 +65,14 @@ public final class WaitVerb extends NamedVerb {
         var reconnect = new Reconnect(client, session);
         // A mistyped id fails now, and not after the jobs before it have ended.
         Map<String, Awaited> all = new LinkedHashMap<>();
+        Map<String, Supplier<Json>> ends = new HashMap<>();
         var names = new JobNames(client, session);
         var watch = new JobWatch(client, session);
         for (String word : ids) {
             if (names.run(word).orElse(null) instanceof String id) {
                 SubmittedWorkflow run = client.workflows().get(id).value();
+                var wait = new WorkflowWait(client, session, Optional.empty());
+                ends.put(id, () -> wait.current(id));
                 all.put(
                         id,
                         millis ->
@@ -73,13 +81,12 @@ public final class WaitVerb extends NamedVerb {
                                                 ? Long.MAX_VALUE
                                                 : millis,
                                         "workflow " + id,
-                                        () ->
-                                                new WorkflowWait(client, session, Optional.empty())
-                                                        .await(run)));
+                                        () -> wait.await(run)));
                 continue;
             }
             for (String id : names.all(word, JobNames.Match.UNFINISHED)) {
                 Job job = reconnect.read(() -> client.jobs().get(id)).value();
+                ends.put(id, () -> watch.current(id));
                 all.put(
                         id,
                         millis -> {
@@ -99,8 +106,14 @@ public final class WaitVerb extends NamedVerb {
             }
         }
         int firstFailure = ExitCode.OK;
-        for (Awaited one : all.values()) {
-            int code = one.exitCode(timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000);
+        for (Map.Entry<String, Awaited> one : all.entrySet()) {
+            int code =
+                    one.getValue()
+                            .exitCode(timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000);
+            if (Listing.format(arguments).isDocument()) {
+                Listing.printFinal(
+                        arguments, session, Objects.requireNonNull(ends.get(one.getKey())).get());
+            }
             firstFailure = firstFailure == ExitCode.OK ? code : firstFailure;
         }
         return firstFailure;

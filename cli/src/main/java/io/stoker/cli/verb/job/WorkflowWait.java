@@ -9,6 +9,7 @@ import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.client.StokerClient;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Locale;
@@ -48,6 +49,11 @@ record WorkflowWait(StokerClient client, Session session, Optional<LineChoice> l
         return run.metadata().id() instanceof String id
                 ? new Reconnect(client, session).read(() -> client.workflows().get(id)).value()
                 : run;
+    }
+
+    /// {@return the run as `stoker workflow -o json` shows it}
+    Json current(String id) {
+        return new Reconnect(client, session).read(() -> client.workflows().get(id)).json();
     }
 
     private int await(SubmittedWorkflow run, SubmittedWorkflow.Step step) throws IOException {

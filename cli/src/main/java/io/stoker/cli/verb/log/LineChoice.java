@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.log;
 
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.client.Query;
 
 /// Which lines of a job's log are wanted, and how they are shown.
@@ -23,6 +24,13 @@ public record LineChoice(String ranks, long tailLines, String since, String patt
 
     /// Everything, as it was printed.
     public static final LineChoice ALL = new LineChoice("", 0, "", "", Form.TEXT);
+
+    /// {@return everything, as one object a line where the format asks for JSON}
+    public static LineChoice all(OutputFormat format) {
+        return format == OutputFormat.JSON || format == OutputFormat.JSONL
+                ? new LineChoice("", 0, "", "", Form.JSON)
+                : ALL;
+    }
 
     /// {@return the same of these ranks only}
     public LineChoice ofRanks(String value) {

@@ -128,8 +128,7 @@ final class RolloutVerbs {
     static int awaitIfAsked(String service, Arguments arguments, Session session) {
         session.out().flush();
         return arguments.has("-W")
-                ? ServiceText.await(
-                        Servers.client(arguments, session), service, Long.MAX_VALUE, session)
+                ? ServiceText.await(service, Long.MAX_VALUE, arguments, session)
                 : ExitCode.OK;
     }
 

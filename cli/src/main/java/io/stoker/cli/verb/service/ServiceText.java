@@ -1,13 +1,17 @@
 package io.stoker.cli.verb.service;
 
 import io.stoker.api.service.InferenceService;
+import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.UseText;
 import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.WaitNotes;
+import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -147,7 +151,8 @@ final class ServiceText {
     }
 
     /// {@return the exit code, once the rollout is complete or stopped, or the time is over}
-    static int await(StokerClient client, String name, long timeoutMillis, Session session) {
+    static int await(String name, long timeoutMillis, Arguments arguments, Session session) {
+        StokerClient client = Servers.client(arguments, session);
         long began = System.nanoTime();
         Reconnect reconnect =
                 new Reconnect(
@@ -159,8 +164,8 @@ final class ServiceText {
         String shown = "";
         var notes = new WaitNotes(session);
         while (true) {
-            InferenceService.Status status =
-                    reconnect.read(() -> client.services().get(name)).value().status();
+            Reply<InferenceService> reply = reconnect.read(() -> client.services().get(name));
+            InferenceService.Status status = reply.value().status();
             if (status.rolloutError() != null) {
                 throw new CliFailure(
                         ExitCode.FAILURE, "service %s: %s".formatted(name, status.rolloutError()));
@@ -178,6 +183,7 @@ final class ServiceText {
                             "Revision %d gets %d%% of the requests. Next: stoker service promote %s, or abort"
                                     .formatted(canary.revision(), canary.percent(), name));
                 }
+                Listing.printFinal(arguments, session, reply.json());
                 return ExitCode.OK;
             }
             String why = Cells.text(status.message());

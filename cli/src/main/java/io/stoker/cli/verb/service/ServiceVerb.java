@@ -79,7 +79,7 @@ public final class ServiceVerb {
                             Options.words(spec, NAME, "Service name.");
                             Options.text(
                                     spec, "TIME", "Fail after this time; default 1h.", "--timeout");
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         ServiceVerb::await),
                 Verb.of(
@@ -102,7 +102,7 @@ public final class ServiceVerb {
                         List.of("stoker service delete chat"),
                         spec -> {
                             Options.words(spec, NAME + "...", "Names of services.");
-                            Options.server(spec);
+                            Options.outputAndServer(spec);
                         },
                         ServiceVerb::delete));
     }
@@ -175,8 +175,7 @@ public final class ServiceVerb {
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage("--timeout: " + wrong.getMessage());
         }
-        return ServiceText.await(
-                Servers.client(arguments, session), name(arguments), millis, session);
+        return ServiceText.await(name(arguments), millis, arguments, session);
     }
 
     private static int scale(Arguments arguments, Session session) {
@@ -245,10 +244,11 @@ public final class ServiceVerb {
                         "service", "expected the name of a service; `stoker services` lists them"),
                 session,
                 name ->
-                        session.out()
-                                .printf(
-                                        "service %s deleted%n",
-                                        services.delete(name).value().metadata().name()));
+                        Listing.report(
+                                arguments,
+                                session,
+                                services.delete(name).json(),
+                                "service %s deleted".formatted(name)));
     }
 
     /// Reports a submitted service, and waits for its rollout if asked to.
@@ -256,7 +256,12 @@ public final class ServiceVerb {
             Arguments arguments, Session session, InferenceService service, Reply<?> reply) {
         String name = service.metadata().name();
         boolean dry = arguments.has("--dry-run");
-        if (!Listing.format(arguments).forPeople()) {
+        boolean waits = !dry && (arguments.has("-W") || arguments.has("-f"));
+        if (waits && Listing.format(arguments).isDocument()) {
+            session.say(
+                    "Submitted service %s (revision %d)."
+                            .formatted(name, service.status().revision()));
+        } else if (!Listing.format(arguments).forPeople()) {
             listing().printOne(session, Listing.format(arguments), reply.json(), service);
         } else if (dry) {
             session.say("The service is valid. Nothing was submitted.");
@@ -273,10 +278,7 @@ public final class ServiceVerb {
             new ServiceCalls(arguments, session).of(service).forEach(session::say);
         }
         session.out().flush();
-        return !dry && (arguments.has("-W") || arguments.has("-f"))
-                ? ServiceText.await(
-                        Servers.client(arguments, session), name, Long.MAX_VALUE, session)
-                : ExitCode.OK;
+        return waits ? ServiceText.await(name, Long.MAX_VALUE, arguments, session) : ExitCode.OK;
     }
 
     static int print(
@@ -286,7 +288,7 @@ public final class ServiceVerb {
             Runnable forPeople) {
         if (Listing.format(arguments).forPeople()) {
             forPeople.run();
-        } else {
+        } else if (!arguments.has("-W") || !Listing.format(arguments).isDocument()) {
             listing().print(session, Listing.format(arguments), reply);
         }
         return ExitCode.OK;

@@ -16,10 +16,13 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.model.text.Plural;
 import io.stoker.server.audit.AuditFiles;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// `stoker audit`: who did what, and whether the log of it is whole.
 public final class AuditVerb {
@@ -66,11 +69,13 @@ public final class AuditVerb {
                 "verify",
                 "Check that no line of the audit log was changed, removed or moved.",
                 List.of("stoker audit verify", "stoker audit verify /var/lib/stoker"),
-                spec ->
-                        Options.words(
-                                spec,
-                                "[DIR]",
-                                "The controller's data directory. Default the dataDir setting."),
+                spec -> {
+                    Options.words(
+                            spec,
+                            "[DIR]",
+                            "The controller's data directory. Default the dataDir setting.");
+                    Options.output(spec);
+                },
                 AuditVerb::verify);
     }
 
@@ -92,10 +97,15 @@ public final class AuditVerb {
                     "%s%n  %s intact before it"
                             .formatted(found.damage(), Plural.of(found.lines(), "line")));
         }
-        session.out()
-                .printf(
-                        "%s, intact; the last is %s%n",
-                        Plural.of(found.lines(), "line"), found.last());
+        Map<String, Json> intact = new LinkedHashMap<>();
+        intact.put("lines", Json.of(found.lines()));
+        intact.put("last", Json.of(found.last()));
+        Listing.report(
+                arguments,
+                session,
+                new Json.Obj(intact),
+                "%s, intact; the last is %s"
+                        .formatted(Plural.of(found.lines(), "line"), found.last()));
         return ExitCode.OK;
     }
 

@@ -48,8 +48,7 @@ public final class ProfileVerb extends NamedVerb {
         Options.text(
                 spec, "FILE", "A trace of PyTorch's profiler, for time by operator.", "--trace");
         Options.text(spec, "N", "How many operators to show; default 15.", "--top");
-        Options.text(spec, "FORMAT", "table for text, json or yaml.", "-o", "--output");
-        Options.server(spec);
+        Options.outputAndServer(spec);
     }
 
     private static Reply<JobProfile> profile(Arguments arguments, Session session) {

@@ -88,7 +88,7 @@ public final class ChaosVerb extends NamedVerb {
         }
         var features = new FeatureReplay(session);
         if (arguments.has("--script")) {
-            if (Stream.of("--seed", "--seeds", "--bug-bank", "--kubernetes", "-o")
+            if (Stream.of("--seed", "--seeds", "--bug-bank", "--kubernetes", "-o", "--json")
                     .anyMatch(arguments::has)) {
                 throw CliFailure.usage("--script: can be combined only with --trace");
             }
@@ -99,6 +99,11 @@ public final class ChaosVerb extends NamedVerb {
             long seed = arguments.whole("--seed", 0, Long.MAX_VALUE).orElseThrow();
             if (pods) {
                 return pods(seed, seed, arguments, session);
+            }
+            if (Listing.format(arguments).isDocument()) {
+                throw CliFailure.usage(
+                        "--seed: prints a script, and cannot be combined with --output; use --seeds %d..%1$d"
+                                .formatted(seed));
             }
             int code = features.run(ScriptDraw.of(seed), trace);
             return trace || code != ExitCode.OK ? code : replay(seed, session);
@@ -152,7 +157,7 @@ public final class ChaosVerb extends NamedVerb {
     }
 
     private static int pods(long first, long last, Arguments arguments, Session session) {
-        if (arguments.has("-o")) {
+        if (arguments.has("-o") || arguments.has("--json")) {
             throw CliFailure.usage(
                     "--kubernetes: cannot be combined with --output; it prints a line for each violation");
         }

@@ -7,8 +7,11 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Listing;
+import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -42,16 +45,17 @@ public final class BenchVerb extends NamedVerb {
                         .orElseThrow(
                                 () -> CliFailure.usage("this build of stoker has no benchmarks"));
         if (arguments.positionals().isEmpty()) {
-            runner.names().forEach(session.out()::println);
+            Listing.printDocument(
+                    session,
+                    Listing.format(arguments),
+                    new Json.Obj(
+                            Map.of(
+                                    "items",
+                                    new Json.Arr(runner.names().stream().map(Json::of).toList()))),
+                    () -> runner.names().forEach(session.out()::println));
             return ExitCode.OK;
         }
-        boolean json =
-                arguments.has("--json")
-                        || arguments
-                                .text("-o")
-                                .map(OutputFormat::named)
-                                .filter(OutputFormat.JSON::equals)
-                                .isPresent();
+        boolean json = Listing.format(arguments) == OutputFormat.JSON;
         try {
             runner.run(arguments.only("benchmark"), arguments.texts("--set"), json, session);
             return ExitCode.OK;
