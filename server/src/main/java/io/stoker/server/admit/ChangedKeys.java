@@ -165,7 +165,7 @@ final class ChangedKeys {
         return new Tree.Entries(List.copyOf(all.values()), changes.mark());
     }
 
-    private static boolean isNull(Tree value) {
+    static boolean isNull(Tree value) {
         return value instanceof Tree.Scalar scalar && scalar.kind() == Tree.Kind.NOTHING;
     }
 }

@@ -211,7 +211,7 @@ final class JobFileEdit {
     }
 
     /// {@return `original` with what has changed from `shown` to `printed`}
-    private static @Nullable Object merged(
+    static @Nullable Object merged(
             @Nullable Object original, @Nullable Object shown, @Nullable Object printed) {
         if (Objects.equals(shown, printed)) {
             return original;

@@ -34,6 +34,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.result.ResultViews;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Tree;
+import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.sbatch.OptionVariables;
 import java.io.IOException;
 import java.util.List;
@@ -80,7 +81,12 @@ public record RepeatedJob(Controller controller, Optional<UploadStore> uploads) 
                     "job %d has `map`; give that key again with the new `run`"
                             .formatted(earlier.id()));
         }
-        JobSpec job = edited(base, changes, request);
+        JobSpec job =
+                edited(
+                        base,
+                        changes,
+                        false,
+                        Bodies.defaults(request, controller.now(), controller.views()));
         // Dependencies that name other results replace the inputs, as they do in an update.
         if (InputRules.of(job).none()
                 || changes.has("dependencies") && !job.dependencies().endedJobs().isEmpty()) {
@@ -111,7 +117,7 @@ public record RepeatedJob(Controller controller, Optional<UploadStore> uploads) 
     }
 
     /// {@return the job without what held only for its own submission}
-    private static JobSpec plain(JobSpec stored) {
+    static JobSpec plain(JobSpec stored) {
         JobSpec job = ReservedNames.ofJob(alone(stored), _ -> {});
         var labels = new TreeMap<>(job.labels());
         OWN_LABELS.forEach(labels::remove);
@@ -163,13 +169,12 @@ public record RepeatedJob(Controller controller, Optional<UploadStore> uploads) 
                         own.memoryMib() == usual.memoryMib() ? 0 : own.memoryMib()));
     }
 
-    private JobSpec edited(JobSpec base, ChangedKeys changes, Request request) {
-        long now = controller.now();
-        var edit = new JobFileEdit(changes.withoutOutdated(base), false, now);
+    /// @param service whether the job is the template of a service
+    static JobSpec edited(
+            JobSpec base, ChangedKeys changes, boolean service, JobFile.Defaults defaults) {
+        var edit = new JobFileEdit(changes.withoutOutdated(base), service, defaults.now());
         try {
-            return edit.edited(
-                    changes.appliedTo(edit.file()),
-                    Bodies.defaults(request, now, controller.views()));
+            return edit.edited(changes.appliedTo(edit.file()), defaults);
         } catch (JobFileEdit.WrongKeys wrong) {
             throw new ProblemException(Problem.ofFields(wrong.problems));
         } catch (IllegalArgumentException wrong) {

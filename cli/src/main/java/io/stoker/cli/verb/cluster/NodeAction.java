@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.cluster;
 
-import io.stoker.client.RecordJson;
 import io.stoker.api.node.Node;
 import io.stoker.api.policy.NewReservation;
 import io.stoker.api.policy.Reservation;
@@ -16,6 +15,7 @@ import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.client.Query;
+import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -92,21 +92,22 @@ public record NodeAction(boolean draining) implements Verb {
                         session,
                         node -> {
                             Change done = change(client, node, arguments);
-if (arguments.has("-W") && Listing.format(arguments).isDocument()) {
-session.say(done.line());
-} else {
-Listing.report(arguments, session, done.object().json(), done.line());
-}
+                            if (arguments.has("-W") && Listing.format(arguments).isDocument()) {
+                                session.say(done.line());
+                            } else {
+                                Listing.report(
+                                        arguments, session, done.object().json(), done.line());
+                            }
                             changed.add(node);
                         });
         session.out().flush();
         if (arguments.has("-W")) {
             for (String node : changed) {
-awaitEmpty(client, node, session);
-if (Listing.format(arguments).isDocument()) {
-Listing.printFinal(arguments, session, RecordJson.write(find(client, node)));
-}
-}
+                awaitEmpty(client, node, session);
+                if (Listing.format(arguments).isDocument()) {
+                    Listing.printFinal(arguments, session, RecordJson.write(find(client, node)));
+                }
+            }
         }
         return code;
     }

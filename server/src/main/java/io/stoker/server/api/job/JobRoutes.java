@@ -35,6 +35,7 @@ import io.stoker.model.event.Event;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.image.JobImage;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.admit.PrintedFile;
 import io.stoker.server.admit.RepeatedJob;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
@@ -335,6 +336,13 @@ public final class JobRoutes implements ResourceApi {
             return submitOne(
                     request,
                     repeated.of(job(JobNumbers.of(earlier, views)), (Tree.Entries) body, request));
+        }
+        if (PrintedFile.isJob(body)) {
+            return submitOne(
+                    request, JobSpecShape.printed(body, request, controller).job(repeated));
+        }
+        if (PrintedFile.isSchedule(body)) {
+            return new ScheduleRoutes(asking).submitPrinted(request, body);
         }
         if (WorkflowFile.isWorkflow(body)) {
             return new WorkflowRoutes(asking).submit(request, body);

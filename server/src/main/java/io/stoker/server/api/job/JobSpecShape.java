@@ -42,7 +42,11 @@ import io.stoker.model.node.NodeSelector;
 import io.stoker.model.reason.ReasonText;
 import io.stoker.model.result.NamedInputs;
 import io.stoker.model.search.SearchRules;
+import io.stoker.server.admit.PrintedFile;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.Request;
+import io.stoker.server.port.Controller;
+import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,6 +121,11 @@ public final class JobSpecShape {
                 NamedInputs.texts(spec),
                 Json.orNull(spec.results().name()),
                 spec.search().map(JobSpecShape::search).orElse(null));
+    }
+
+    /// {@return a body that has this shape, as a submission}
+    static PrintedFile printed(Tree body, Request request, Controller controller) {
+        return new PrintedFile((Tree.Entries) body, request, controller, JobSpecShape::of);
     }
 
     private static Search search(SearchRules search) {

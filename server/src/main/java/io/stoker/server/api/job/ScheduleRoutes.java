@@ -13,7 +13,9 @@ import io.stoker.model.event.Event;
 import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.schedule.ScheduleImage;
 import io.stoker.model.schedule.ScheduleSpec;
+import io.stoker.model.workflow.Workflow;
 import io.stoker.model.workflow.WorkflowRun;
+import io.stoker.server.admit.PrintedFile;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -34,7 +36,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
-import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.document.Tree;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -171,14 +173,17 @@ public final class ScheduleRoutes implements ResourceApi {
 
     private Reply put(Request request) {
         String name = request.pathValue("name");
-        JobFile.Accepted file = Bodies.file(request, controller.now(), views);
+        Tree body = Bodies.tree(request);
         ScheduleSpec spec =
-                file.schedule()
-                        .orElseThrow(() ->
-                                new ProblemException(
-                                        Problem.of(
-                                                ProblemCode.MISSING_FIELD,
-                                                "schedule: expected a rule such as \"0 6 * * 1-5\", found none")));
+                PrintedFile.isSchedule(body)
+                        ? printed(request, body)
+                        : Bodies.file(body, request, controller.now(), views)
+                                .schedule()
+                                .orElseThrow(() ->
+                                        new ProblemException(
+                                                Problem.of(
+                                                        ProblemCode.MISSING_FIELD,
+                                                        "schedule: expected a rule such as \"0 6 * * 1-5\", found none")));
         if (!spec.name().equals(name)) {
             throw new ProblemException(
                     Problem.of(
@@ -187,6 +192,18 @@ public final class ScheduleRoutes implements ResourceApi {
                                     .formatted(name, spec.name())));
         }
         return put(request, spec);
+    }
+
+    private ScheduleSpec printed(Request request, Tree body) {
+        return JobSpecShape.printed(body, request, controller).schedule(ScheduleRoutes::steps);
+    }
+
+    private static List<SubmittedWorkflow.Step> steps(Workflow workflow) {
+        return WorkflowShape.of(workflow, List.of()).jobs();
+    }
+
+    Reply submitPrinted(Request request, Tree body) {
+        return submit(request, printed(request, body));
     }
 
     Reply submit(Request request, ScheduleSpec spec) {
@@ -279,9 +296,7 @@ public final class ScheduleRoutes implements ResourceApi {
                         Json.lower(schedule.overlap()),
                         schedule.paused(),
                         JobSpecShape.of(schedule.job()),
-                        schedule.workflow()
-                                .map(one -> WorkflowShape.of(one, List.of()).jobs())
-                                .orElse(null)),
+                        schedule.workflow().map(ScheduleRoutes::steps).orElse(null)),
                 new Schedule.Status(
                         next,
                         Json.time(image.waitingDueAt()),

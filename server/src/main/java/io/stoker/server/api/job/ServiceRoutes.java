@@ -21,6 +21,7 @@ import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.admit.PrintedFile;
 import io.stoker.server.api.access.UserRoutes;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
@@ -279,6 +280,10 @@ public record ServiceRoutes(
     }
 
     private ServiceSpec read(Request request, Tree body) {
+        if (PrintedFile.isService(body)) {
+            return JobSpecShape.printed(body, request, asking.controller())
+                    .service(ServiceShape::spec);
+        }
         return new SubmittedService(request, views(), asking.controller().now()).read(body);
     }
 

@@ -53,7 +53,7 @@ record ServiceShape(Views views, long now) {
                 .toList();
     }
 
-    private static InferenceService.Spec spec(ServiceSpec spec) {
+    static InferenceService.Spec spec(ServiceSpec spec) {
         ScalingRules scaling = spec.scaling();
         RouteRules route = spec.route();
         RouteOptions options = route.options();
