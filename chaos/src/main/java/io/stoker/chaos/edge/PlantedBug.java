@@ -257,7 +257,7 @@ public enum PlantedBug {
     RANK_NOT_KEPT(
             3,
             "a replacement gets another rank than the worker that it replaces",
-            gives("control.loop.Muster", "membership", "rank", 0),
+            gives("control.loop.Muster", "peer", "rank", 0),
             gives("control.state.Attempt", "byRank", "isEmpty", 1)),
     REMOVED_WORKER_SAVES(
             6,

@@ -4,7 +4,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.edge.Periodic;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.StateImage;
-import io.stoker.server.view.JobEnd;
+import io.stoker.server.progress.JobEnd;
 import io.stoker.server.view.ViewStore;
 import io.stoker.server.view.Views;
 import java.util.Collection;

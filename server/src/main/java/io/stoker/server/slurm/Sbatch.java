@@ -21,7 +21,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
-import io.stoker.server.view.JobEnd;
+import io.stoker.server.progress.JobEnd;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.sbatch.Misuse;

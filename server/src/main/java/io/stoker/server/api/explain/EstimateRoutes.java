@@ -37,7 +37,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
-import io.stoker.server.view.JobEnd;
+import io.stoker.server.progress.JobEnd;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;

@@ -18,7 +18,7 @@ import io.stoker.model.reason.NotReady;
 import io.stoker.model.text.Plural;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
-import io.stoker.server.view.JobEnd;
+import io.stoker.server.progress.JobEnd;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
 import java.util.ArrayList;

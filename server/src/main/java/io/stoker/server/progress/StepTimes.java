@@ -1,6 +1,7 @@
-package io.stoker.server.view;
+package io.stoker.server.progress;
 
 import io.stoker.control.watch.Slowest;
+import io.stoker.server.view.JobProgress;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package io.stoker.server.view;
+package io.stoker.server.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,9 @@
-package io.stoker.server.view;
+package io.stoker.server.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.watch.Slowest;
+import io.stoker.server.view.JobProgress;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,10 +1,12 @@
-package io.stoker.server.view;
+package io.stoker.server.progress;
 
 import io.stoker.control.forecast.Forecast;
 import io.stoker.model.JobState;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.StateImage;
+import io.stoker.server.view.JobProgress;
+import io.stoker.server.view.Views;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
