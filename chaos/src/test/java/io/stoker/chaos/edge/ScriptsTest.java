@@ -42,6 +42,13 @@ class ScriptsTest {
 
     private static final String CLUSTER = "cluster: {nodes: 1, gpus: 4}";
 
+    private static final List<String> RISK =
+            List.of(
+                    CLUSTER,
+                    "health: act",
+                    "#> 1 finding node-00000 40000",
+                    "#> 1 submit exposed workload: {executor: compute, duration_ms: 36000000}; gpus: 1; checkpoint: {signal: USR1, resumes: true}");
+
     /// It computes for minutes.
     @Seeded
     @Test
@@ -73,6 +80,8 @@ class ScriptsTest {
                     .ifPresent(violations::add);
         }
 
+        // Few drawn trials leave a job undisturbed for as long as failure risk takes to act.
+        Scripts.run(RISK, callers).violation().ifPresent(violations::add);
         assertThat(violations).isEmpty();
         // It watches real jobs only; its command AvoidNode shows that it acts in the fault trials.
         idleLoops.remove(FailingNodeLoop.class.getName());
@@ -106,6 +115,14 @@ class ScriptsTest {
     @Slow
     void aScriptThatOnceFailedPasses(Path file) throws IOException {
         assertThat(run(Files.readAllLines(file)).violation()).isEmpty();
+    }
+
+    @Test
+    void failureRiskAsksALongJobToSave() {
+        Verdict verdict = run(RISK);
+
+        assertThat(verdict.violation()).isEmpty();
+        assertThat(verdict.commands()).contains("AskCheckpoint");
     }
 
     @SeededRange(last = 8)

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// When waiting jobs will start: the shipped brain is run ahead on forks of the state, each time
@@ -40,7 +41,7 @@ public final class Forecast {
     private final long now;
     private final long mostSteps;
 
-    private Map<Long, Long> leftMillis = Map.of();
+    private Map<Long, Long> leftMillis = new TreeMap<>();
 
     private Forecast(StateImage image, long now, long mostSteps) {
         this.image = image;

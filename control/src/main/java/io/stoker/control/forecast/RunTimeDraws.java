@@ -6,6 +6,7 @@ import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// How long jobs run while a cluster is run ahead: known, or drawn once. With the same seed a job
 /// has the same work to do whatever else changes, and however often it is stopped and starts again.
@@ -17,7 +18,7 @@ public final class RunTimeDraws {
     private final Map<Long, Long> runMillis = new LinkedHashMap<>();
     private final Map<Long, RunTimeBasis> bases = new LinkedHashMap<>();
 
-    private Map<Long, Long> leftMillis = Map.of();
+    private Map<Long, Long> leftMillis = new TreeMap<>();
 
     public RunTimeDraws(RunTimeHistory history, long seed) {
         this.history = history;

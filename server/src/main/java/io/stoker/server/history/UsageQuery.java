@@ -1,6 +1,6 @@
 package io.stoker.server.history;
 
-import io.stoker.server.cost.LabelRows;
+import io.stoker.server.history.label.LabelRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

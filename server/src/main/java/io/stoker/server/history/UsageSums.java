@@ -6,7 +6,7 @@ import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.measure.MeasuredUse;
-import io.stoker.server.cost.LabelRows;
+import io.stoker.server.history.label.LabelRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

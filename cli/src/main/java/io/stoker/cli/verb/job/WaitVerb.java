@@ -87,22 +87,7 @@ public final class WaitVerb extends NamedVerb {
             for (String id : names.all(word, JobNames.Match.UNFINISHED)) {
                 Job job = reconnect.read(() -> client.jobs().get(id)).value();
                 ends.put(id, () -> watch.current(id));
-                all.put(
-                        id,
-                        millis -> {
-                            int code =
-                                    watch.explainedExitCode(
-                                            JobStates.ended(job)
-                                                    ? job
-                                                    : within(
-                                                            millis,
-                                                            "job " + id,
-                                                            () -> watch.awaitEnd(id)));
-                            if (code == ExitCode.OK) {
-                                session.say("job %s completed".formatted(id));
-                            }
-                            return code;
-                        });
+                all.put(id, millis -> exitCode(watch, session, id, job, millis));
             }
         }
         int firstFailure = ExitCode.OK;
@@ -117,6 +102,19 @@ public final class WaitVerb extends NamedVerb {
             firstFailure = firstFailure == ExitCode.OK ? code : firstFailure;
         }
         return firstFailure;
+    }
+
+    private static int exitCode(JobWatch watch, Session session, String id, Job job, long millis)
+            throws IOException {
+        int code =
+                watch.explainedExitCode(
+                        JobStates.ended(job)
+                                ? job
+                                : within(millis, "job " + id, () -> watch.awaitEnd(id)));
+        if (code == ExitCode.OK) {
+            session.say("job %s completed".formatted(id));
+        }
+        return code;
     }
 
     private interface Awaited {

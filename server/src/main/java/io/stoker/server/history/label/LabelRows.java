@@ -1,4 +1,4 @@
-package io.stoker.server.cost;
+package io.stoker.server.history.label;
 
 import io.stoker.model.feature.ReservedNames;
 import java.util.List;
