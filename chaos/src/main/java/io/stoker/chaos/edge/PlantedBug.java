@@ -355,7 +355,7 @@ public enum PlantedBug {
             "retry-without-backoff",
             gives("control.loop.DispatchLoop", "wake", "repeatOrderMillis", 50L)),
     SURVIVORS_GET_NO_NOTICE(
-            1087,
+            4,
             "the survivors of a gang that is given up cannot save",
             "survivor-gets-no-notice",
             gives("control.loop.StopCauses", "of", "savesFirst", 0)),

@@ -50,7 +50,7 @@ public final class ScriptDraw {
         for (int round = 0; round < 3; round++) {
             script.operations();
         }
-        script.risk(seed);
+        script.risk();
         script.teams();
         script.replacements();
         script.revisions();
@@ -347,13 +347,11 @@ public final class ScriptDraw {
     }
 
     /// Failure risk asks only long jobs to save.
-    private void risk(long seed) {
+    private void risk() {
         if (draw.uses(Feature.CHECKPOINTS, 0.3)) {
             String node = draw.fixedNode();
             steps.add(new Step(1, "finding " + node + " 4800"));
-            if (seed % 4 == 3) {
-                steps.add(new Step(1, "set POLICY cluster 4800 health=act"));
-            }
+
             steps.add(
                     new Step(
                             1,
@@ -461,7 +459,19 @@ public final class ScriptDraw {
         if (seed % 17 == 2 || seed % 17 == 5) {
             reservedLabels();
         }
+        if (seed % 47 == 4) {
+            givenUpGang();
+        }
         operatorFeatures(seed);
+    }
+
+    /// Few drawn gangs with a checkpoint use up their retries.
+    private void givenUpGang() {
+        steps.add(
+                new Step(
+                        1,
+                        "submit spent workload: {executor: compute, duration_ms: 300000}; workers: 2; gpus: 1; checkpoint: {signal: USR1, resumes: true}; retries: {scope: worker, rules: [{cause: outOfMemory, action: fail}]}"));
+        steps.add(new Step(150, "out-of-memory spent"));
     }
 
     private void operatorFeatures(long seed) {
