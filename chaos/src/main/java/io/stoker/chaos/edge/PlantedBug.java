@@ -43,7 +43,7 @@ public enum PlantedBug {
             "a process that survives KILL is not reported",
             skips("agent.core.Deadlines", "killed", "stopping")),
     STUCK_NODE_NOT_DRAINED(
-            15,
+            6,
             "a node with a stuck worker stays in service",
             gives("control.repair.Repairs", "drainCommands", "mayDrain", 0)),
     OUTAGE_CHARGED(
@@ -87,7 +87,7 @@ public enum PlantedBug {
             "a node is given up before its lease is over",
             gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),
     NO_LEASE_AT_FAILOVER(
-            1, "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
+            3, "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
     PAUSES_FORGOTTEN_AT_FAILOVER(
             4,
             "a new leader forgets which jobs pause",
@@ -162,7 +162,7 @@ public enum PlantedBug {
             "the next attempt is not told of its checkpoint",
             givesNothing("control.loop.Muster", "recovery", "newest")),
     QUOTA_IGNORED(
-            1,
+            4,
             "a queue borrows more than it may",
             gives("scheduler.running.QuotaLayout", "define", "borrowGpuMilli", -1L)),
     LIMIT_IGNORED(
@@ -175,7 +175,7 @@ public enum PlantedBug {
             givesNothing("scheduler.preemption.Preemption", "makeRoom", "refuses"),
             givesNothing("control.decide.PlanLimits", "refusals", "refusesWithout")),
     PRIORITY_IGNORED(
-            1,
+            24,
             "a job is stopped for one of a lower priority",
             gives("scheduler.order.Orders$Priority", "major", "priority", 0),
             gives("scheduler.preemption.Rivalry", "<init>", "knowsPriorities", 0)),
@@ -190,7 +190,7 @@ public enum PlantedBug {
             "a GPU that failed gets new work",
             skips("control.state.NodeEvolver", "nodeChanged", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
-            3,
+            21,
             "automation takes any number of nodes out of service",
             gives("control.decide.NodeDecisions", "fault", "mayQuarantine", 1)),
     WITNESSES_NOT_ASKED(
@@ -260,7 +260,7 @@ public enum PlantedBug {
             gives("control.loop.Muster", "peer", "rank", 0),
             gives("control.state.Attempt", "byRank", "isEmpty", 1)),
     REMOVED_WORKER_SAVES(
-            6,
+            9,
             "a checkpoint of a worker that was removed from its gang counts",
             gives("control.decide.CheckpointDecisions", "report", "left", 0)),
     OUTAGE_REMOVES_MEMBERS(
@@ -325,7 +325,7 @@ public enum PlantedBug {
             "starved",
             skips("scheduler.JobTrial", "leaveOut", "refused")),
     QUOTA_NOT_RECLAIMED(
-            16,
+            39,
             "a borrower keeps what the quota's owner needs",
             "quota-not-returned",
             gives("scheduler.quota.ReclaimRule", "mayReclaim", "staysWithin", 0)),
@@ -446,7 +446,7 @@ public enum PlantedBug {
             "starved",
             gives("scheduler.backfill.StartSweep", "nextEnd", "at", Long.MAX_VALUE / 4)),
     REPLICA_OUTLIVES_WORKER(
-            7,
+            28,
             "a replica stays ready after one of its workers has exited",
             "replica-outlives-worker",
             gives("control.service.ReplicaObserver", "running", "exited", 0)),
@@ -456,7 +456,7 @@ public enum PlantedBug {
             "scale-down-without-room",
             gives("control.scale.ReactiveRule", "shrink", "withRoom", 0)),
     LOST_REPLICA_KEEPS_REQUESTS(
-            21,
+            3,
             "gateways are told that a replica on a lost node still runs",
             "requests-stay-at-lost-node",
             gives("control.service.ServiceLoop", "running", "anyMatch", 1),
@@ -477,7 +477,7 @@ public enum PlantedBug {
             "notification-not-once",
             skips("control.state.NotificationTable", "observe", "store")),
     PAUSED_GATEWAY_IGNORED(
-            35,
+            235,
             "a drain does not wait for a paused gateway",
             "paused-gateway-ignored",
             gives("control.service.Gateways", "heard", "showsOpenRequests", 0)),
