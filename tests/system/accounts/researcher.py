@@ -95,11 +95,9 @@ def python_package() -> None:
 
 
 def workflow() -> None:
-    flow = block("arrays-and-workflows.md", "afterany}").replace("gpus: 8", "gpus: 1").replace("0-9", "0-1")
-    steps = {f"{name}.sh": f"#!/bin/sh\necho {name} >> order\n" for name in ("prep", "train", "eval")}
-    folder = project("workflow", steps | {"nightly.yaml": flow.replace("run:", "workdir: ., run:")})
-    output("ada", "wait", *re.findall(r"job (\d+)", run(folder, "stoker submit nightly.yaml")))
-    assert (folder / "order").read_text().split() == ["prep", "train", "eval", "eval"]
+    folder = project("workflow", {"nightly.yaml": block("workflows.md", "afterany}"), "data.txt": "digits\n"})
+    run(folder, "stoker submit nightly.yaml --wait")
+    assert "rate 0.1 on digits" in output("ada", "logs", "nightly")
 
 
 def notebooks_outlive_an_attempt() -> None:
