@@ -85,6 +85,10 @@ final class JobDecoder {
         boolean service = top.text("kind").equals(Optional.of(ServiceFile.KIND));
         job = roles.finish(NodeUseFields.read(fields, job, service), service);
         ExecLimits.check(fields, job);
+        // The controller has replaced the key where it works.
+        if (top.has("from")) {
+            top.wrong("from", "works only at the top of a single job's file; write the keys out");
+        }
         notYet(fields);
         Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job, defaults.clock());
         boolean named =

@@ -71,6 +71,15 @@ public final class WorkflowFile {
             Fields.ofFile(tree, problems);
             return new Refused(problems);
         }
+        if (file.get("jobs").isEmpty()) {
+            Fields keys = Fields.ofFile(file, problems);
+            if (!keys.has("jobs")) {
+                keys.wrong("jobs", "expected a map of jobs by name, or a list of jobs");
+            }
+            // No step would show the mistakes in the other keys.
+            JobFile.read(keys, defaults);
+            return new Refused(problems);
+        }
         Fields top = Fields.ofFile(SharedKeys.withServiceNames(SharedKeys.inSteps(file)), problems);
         SharedKeys.OF_ONE_STEP.stream()
                 .filter(key -> file.get(key).isPresent())

@@ -31,7 +31,7 @@ record LabReader(
                         "kind",
                         "expected Lab, Queue, Reservation or NodePool, found "
                                 + (kind.isEmpty() ? "none" : kind));
-                return;
+                readSections(top);
             }
         }
         top.finish();

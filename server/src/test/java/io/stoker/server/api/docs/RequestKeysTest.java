@@ -39,6 +39,10 @@ class RequestKeysTest {
                 "/api/v1/pools",
                 "{\"name\":\"1\",\"max\":0,\"resume\":\"x\",\"suspend\":\"x\"}");
         server.send("POST", "/api/v1/jobs", "{\"run\":\"x\",\"held\":true}");
+        server.send(
+                "POST",
+                "/api/v1/workflows",
+                "{\"name\":\"1\",\"held\":true,\"jobs\":{\"a\":{\"run\":\"x\"}}}");
         for (Route route : server.routes()) {
             route.body()
                     .ifPresent(type -> {
