@@ -193,7 +193,12 @@ public final class HttpFaces implements AutoCloseable {
             WhatIfRunner whatIf) {
         Asking asking = new Asking(guarded);
         EventShape events = new EventShape(guarded.views());
-        var services = new ServiceRoutes(asking, gateways::hasGateway, uploadStore);
+        var services =
+                new ServiceRoutes(
+                        asking,
+                        gateways::hasGateway,
+                        uploadStore,
+                        user -> UserRoutes.requireKnown(asking, user));
         ForkTurns turns = new ForkTurns();
         JobRoutes jobs = new JobRoutes(asking, events, uploadStore, services, turns);
 

@@ -22,7 +22,6 @@ import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.admit.PrintedFile;
-import io.stoker.server.api.access.UserRoutes;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
@@ -51,13 +50,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /// `/api/v1/services`.
 public record ServiceRoutes(
-        Asking asking, BooleanSupplier hasGateway, Optional<UploadStore> uploads)
+        Asking asking,
+        BooleanSupplier hasGateway,
+        Optional<UploadStore> uploads,
+        Consumer<String> requireUser)
         implements ResourceApi {
     private static final String TAG = "services";
     private static final String PATH = "/api/v1/services";
@@ -403,7 +406,7 @@ public record ServiceRoutes(
                             }
                             return fields.text("user").orElse("");
                         });
-        UserRoutes.requireKnown(asking, user);
+        requireUser.accept(user);
         List<String> warnings =
                 new ServiceHandover(asking, uploads).run(known(request), user, Callers.by(request));
         return Reply.json(shape().of(known(request)).withWarnings(warnings));
