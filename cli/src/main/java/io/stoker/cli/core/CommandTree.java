@@ -249,6 +249,16 @@ public final class CommandTree {
         String message = String.valueOf(misuse.getMessage()).lines().findFirst().orElse("");
         if (misuse instanceof CommandLine.UnmatchedArgumentException unmatched) {
             String word = unmatched.getUnmatched().getFirst();
+            if (List.of("-o", "--output", "--json").contains(word)) {
+                return CliFailure.usage(
+                        "%s has no option %s, because it has one form of output%s"
+                                .formatted(
+                                        line.getCommandName(),
+                                        word,
+                                        line.getCommandName().equals("stoker run")
+                                                ? "; `stoker submit --follow -o json` prints a job's lines and its final state"
+                                                : ""));
+            }
             List<String> known = new ArrayList<>(line.getCommandSpec().optionsMap().keySet());
             message =
                     word.startsWith("-")

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -57,6 +58,8 @@ class JsonOutputIT {
         Files.writeString(
                 folder.resolve("ok.yaml"), "run: 'echo hello; echo 1 > $STOKER_OUTPUT_DIR/a'");
         Files.writeString(folder.resolve("bad.yaml"), "{run: 'echo oops; exit 6', retries: 0}");
+        Files.writeString(folder.resolve("lab.yaml"), "{kind: Lab, prices: {A100: {value: 1}}}");
+        Files.writeString(folder.resolve("kindless.yaml"), "prices: {A100: {value: 1}}");
         Files.writeString(folder.resolve("held.yaml"), "{run: 'true', held: true}");
         Files.writeString(folder.resolve("wrong.yaml"), "{run: 'true', gpsu: 1}");
         Files.writeString(
@@ -109,18 +112,23 @@ class JsonOutputIT {
         return all;
     }
 
-    /// {@return the verbs that take `-o`, and whether each takes `--server`}
-    private static Map<String, Boolean> verbs(List<Verb> level, String before) {
-        Map<String, Boolean> found = new TreeMap<>();
+    /// {@return the options of every verb that runs, by its words}
+    private static Map<String, Set<String>> verbs(List<Verb> level, String before) {
+        Map<String, Set<String>> found = new TreeMap<>();
         for (Verb verb : level) {
             String path = before + verb.name();
             found.putAll(verbs(verb.verbs(), path + " "));
-            var options = CommandTree.spec(verb, List.of(path));
-            if (options.findOption("-o") != null) {
-                found.put(path, options.findOption("--server") != null);
+            if (verb.verbs().isEmpty()) {
+                found.put(path, CommandTree.spec(verb, List.of(path)).optionsMap().keySet());
             }
         }
         return found;
+    }
+
+    private static Stream<String> verbsWith(String... options) {
+        return verbs(Verbs.all(), "").entrySet().stream()
+                .filter(verb -> verb.getValue().containsAll(List.of(options)))
+                .map(Map.Entry::getKey);
     }
 
     private static List<String[]> rows() throws IOException {
@@ -137,7 +145,7 @@ class JsonOutputIT {
     @Test
     void everyVerbHasARow() throws IOException {
         List<String[]> rows = rows();
-        assertThat(verbs(Verbs.all(), "").keySet())
+        assertThat(verbsWith("-o"))
                 .filteredOn(verb -> rows.stream().noneMatch(row -> isOf(verb, row)))
                 .as("verbs without a row in json-output.txt")
                 .isEmpty();
@@ -167,21 +175,33 @@ class JsonOutputIT {
 
     @TestFactory
     Stream<DynamicTest> everyVerbFailsAsJson() {
-        return verbs(Verbs.all(), "").keySet().stream()
+        return verbsWith("-o")
                 .map(verb ->
                         DynamicTest.dynamicTest(
                                 verb, () -> failsAsWithoutJson(verb + " --no-such-option")));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aVerbWithoutJsonRefusesItAsJson() {
+        List<String> withJson = verbsWith("-o").toList();
+        return verbsWith()
+                .filter(verb -> !withJson.contains(verb))
+                .map(verb ->
+                        DynamicTest.dynamicTest(
+                                verb,
+                                () ->
+                                        assertThat(run(verb, 2).getLast().path("detail").asText())
+                                                .startsWith(
+                                                        "stoker " + verb + " has no option -o")));
     }
 
     /// The first row of each verb, with a cluster that nobody has stored.
     @TestFactory
     Stream<DynamicTest> everyVerbWithoutItsClusterFailsAsJson() throws IOException {
         List<String[]> rows = rows();
-        return verbs(Verbs.all(), "").entrySet().stream()
-                .filter(verb ->
-                        verb.getValue()
-                                && !List.of("version", "doctor", "plan").contains(verb.getKey()))
-                .flatMap(verb -> rows.stream().filter(row -> isOf(verb.getKey(), row)).limit(1))
+        return verbsWith("-o", "--server")
+                .filter(verb -> !List.of("version", "doctor", "plan").contains(verb))
+                .flatMap(verb -> rows.stream().filter(row -> isOf(verb, row)).limit(1))
                 .map(row ->
                         DynamicTest.dynamicTest(
                                 row[0], () -> failsAsWithoutJson(row[0] + " --cluster nowhere")));

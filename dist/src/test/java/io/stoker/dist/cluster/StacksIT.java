@@ -12,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 class StacksIT {
     private static final String PROGRAM =
             """
-            import ctypes, os, pathlib, time
+            import ctypes, os, pathlib, sys, time
             def load_batch():
-                pathlib.Path("ready" + rank).touch()
+                pathlib.Path(sys.argv[1], "ready" + rank).touch()
                 # A call that keeps the interpreter lock, and goes on after a signal.
                 mutex, libc = ctypes.create_string_buffer(64), ctypes.PyDLL(None)
                 libc.pthread_mutex_lock(mutex), libc.pthread_mutex_lock(mutex)
             def all_reduce():
-                pathlib.Path("ready" + rank).touch(), time.sleep(600)
+                pathlib.Path(sys.argv[1], "ready" + rank).touch(), time.sleep(600)
             rank = os.environ["RANK"]
             if os.fork() == 0:
                 time.sleep(600)
@@ -28,7 +28,8 @@ class StacksIT {
 
     @Test
     void theHungRankStandsOutAndTheJobGoesOn(@TempDir Path folder) throws Exception {
-        Files.writeString(folder.resolve("train.py"), PROGRAM);
+        Path code = Files.createDirectory(folder.resolve("code"));
+        Files.writeString(code.resolve("train.py"), PROGRAM);
         LiveProcess cluster =
                 LiveProcess.start("up", folder, "--data-dir", "" + folder.resolve("data"));
         try {
@@ -39,11 +40,12 @@ class StacksIT {
                             "4",
                             "--cpus",
                             "0.1",
-                            "--workdir",
-                            "" + folder,
+                            "--upload",
+                            "" + code,
                             "--",
                             "python3",
-                            "train.py");
+                            "train.py",
+                            "" + folder);
             TestWaits.await()
                     .until(() ->
                             IntStream.range(0, 4)

@@ -147,6 +147,8 @@ class LabApiTest {
             }
             assertThat(apply(server, "", TEAMS.replace("quota: 2", "qouta: 2")).body())
                     .contains("did you mean quota");
+            assertThat(apply(server, "", "{kind: Lab, queues: {a/b: {quota: x}}}").body())
+                    .contains("queues.a/b.quota");
             assertThat(apply(server, "", TEAMS.replace("[ada, bob]", "[]")).body())
                     .contains("found an empty list");
             assertThat(applied(server, "?dryRun=true", TEAMS).get("changes")).hasSize(7);

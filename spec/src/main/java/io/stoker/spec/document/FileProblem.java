@@ -49,7 +49,9 @@ public record FileProblem(
 
     /// {@return the field's name as people write it, `time.limit` for `/time/limit`}
     public String field() {
-        return pointer.isEmpty() ? "" : pointer.substring(1).replace('/', '.');
+        return pointer.isEmpty()
+                ? ""
+                : pointer.substring(1).replace('/', '.').replace("~1", "/").replace("~0", "~");
     }
 
     /// {@return one line: place, field, message}

@@ -38,7 +38,12 @@ public final class StacksVerb extends NamedVerb {
     /// @param rank a process's own, or else its worker's
     /// @param pid 0 where the worker has no process to show
     /// @param lines its stack, or why there is none
-    private record Found(String rank, String node, long pid, List<String> lines) {}
+    private record Found(String rank, String node, long pid, List<String> lines) {
+        /// {@return its stack without folders} Each worker has its own copy of an upload.
+        List<String> calls() {
+            return lines.stream().map(line -> line.replaceFirst("^File \".*/", "File \"")).toList();
+        }
+    }
 
     public StacksVerb() {
         super(
@@ -77,7 +82,7 @@ public final class StacksVerb extends NamedVerb {
                         .flatMap(List::stream)
                         .collect(
                                 Collectors.groupingBy(
-                                        Found::lines, LinkedHashMap::new, Collectors.toList()));
+                                        Found::calls, LinkedHashMap::new, Collectors.toList()));
         // The rank that differs comes first.
         List<List<Found>> groups =
                 byStack.values().stream().sorted(Comparator.comparingInt(List::size)).toList();

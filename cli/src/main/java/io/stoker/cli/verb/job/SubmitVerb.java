@@ -333,6 +333,11 @@ public final class SubmitVerb extends NamedVerb {
             return JobRequest.ofCommand(arguments.command(), arguments, session);
         }
         SubmittedFile file = read(words, session);
+        if (file.isSettings()) {
+            throw CliFailure.usage(
+                    "%1$s: expected a job, found a cluster's settings; run `stoker apply %1$s`"
+                            .formatted(file.name()));
+        }
         if (file.isScript()) {
             List<String> all = new ArrayList<>(words.subList(1, words.size()));
             all.addAll(arguments.command());

@@ -28,6 +28,10 @@ import java.util.Optional;
 public record SubmittedFile(String name, String text) {
     private static final int MAX_BYTES = 1 << 20;
     private static final String SCRIPT_NAMES = ".*\\.(sh|bash|zsh|ksh|py|pl|R|jl|slurm|sbatch)";
+    private static final List<String> SETTINGS_KINDS =
+            List.of("Lab", "Queue", "Reservation", "NodePool");
+    private static final List<String> SETTINGS_SECTIONS =
+            List.of("policy", "queues", "prices", "pools", "reservations");
 
     public static SubmittedFile read(String name, Session session) {
         return new SubmittedFile(
@@ -45,6 +49,14 @@ public record SubmittedFile(String name, String text) {
         } catch (MalformedException malformed) {
             throw CliFailure.usage(malformed.problem().located());
         }
+    }
+
+    /// {@return whether it holds a cluster's settings, or was meant to}
+    public boolean isSettings() {
+        Json document = isScript() ? Json.NULL : json();
+        return SETTINGS_KINDS.contains(document.at("kind").text())
+                || document.at("run").absent()
+                        && SETTINGS_SECTIONS.stream().anyMatch(key -> !document.at(key).absent());
     }
 
     /// {@return whether it is a script, or was meant to be one}

@@ -15,7 +15,6 @@ import io.stoker.cli.verb.job.SubmittedFile;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.model.text.Plural;
-import io.stoker.spec.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +23,6 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker apply`: sets the settings in a file, and hands any other file to `submit`.
 public final class ApplyVerb extends NamedVerb {
-
-    private static final List<String> KINDS = List.of("Lab", "Queue", "Reservation", "NodePool");
 
     public ApplyVerb() {
         super(
@@ -56,9 +53,8 @@ public final class ApplyVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         SubmittedFile file = SubmittedFile.read(arguments.only("file"), session);
-        Json document = file.isScript() ? Json.NULL : file.json();
-        if (!KINDS.contains(document.at("kind").text())) {
-            return submit(file, document, arguments, session);
+        if (!file.isSettings()) {
+            return submit(file, arguments, session);
         }
         Query query =
                 Query.NONE
@@ -74,14 +70,11 @@ public final class ApplyVerb extends NamedVerb {
         return ExitCode.OK;
     }
 
-    private static int submit(
-            SubmittedFile file, Json document, Arguments arguments, Session session)
+    private static int submit(SubmittedFile file, Arguments arguments, Session session)
             throws IOException {
-        if (arguments.has("--prune")
-                || arguments.has("--below-use")
-                || !document.at("queues").absent()) {
+        if (arguments.has("--prune") || arguments.has("--below-use")) {
             throw CliFailure.usage(
-                    "%s: expected `kind: Lab` for queues, --prune and --below-use, found none; `stoker export` prints such a file"
+                    "%s: expected `kind: Lab` for --prune and --below-use, found a file to submit; `stoker export` prints such a file"
                             .formatted(file.name()));
         }
         // Standard input has been read already.
