@@ -33,6 +33,9 @@ final class CheckpointText {
                                     : String.format(Locale.ROOT, "%.4g", number);
                     text.append(text.isEmpty() ? "" : ", ").append(name).append(' ').append(value);
                 });
+        if (progress.lastStepAt() != null) {
+            text.append("; last step expected at ").append(Cells.time(progress.lastStepAt()));
+        }
         JobStatus.SlowestWorker slowest = progress.slowest();
         if (slowest != null && slowest.slow()) {
             text.append(
