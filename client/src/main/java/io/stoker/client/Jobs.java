@@ -1,6 +1,10 @@
 package io.stoker.client;
 
+import io.stoker.api.CancelJobsRequest;
 import io.stoker.api.CancelRequest;
+import io.stoker.api.JobOutcomes;
+import io.stoker.api.JobOutcomes.JobOutcome;
+import io.stoker.api.JobsRequest;
 import io.stoker.api.ReasonRequest;
 import io.stoker.api.RequeueRequest;
 import io.stoker.api.WaitHeaders;
@@ -29,10 +33,13 @@ import io.stoker.api.service.InferenceService;
 import io.stoker.api.stream.LogChanges;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.edge.Frames;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Jobs, each named by its id, or by a name such as `12_7` for a task of an array.
@@ -86,6 +93,33 @@ public final class Jobs extends Resources<Job> {
 
     public Reply<Job> release(String id) {
         return action(id, "release");
+    }
+
+    /// Cancels many jobs, each [ChangeJobs#MAX_JOBS] of them in one step.
+    ///
+    /// @return what came of each, in their order; a refusal of one job throws nothing
+    public List<JobOutcome> cancelAll(List<String> ids, @Nullable String reason, boolean force) {
+        return changeAll("cancel", ids, some -> new CancelJobsRequest(some, reason, force));
+    }
+
+    /// Holds many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> holdAll(List<String> ids) {
+        return changeAll("hold", ids, JobsRequest::new);
+    }
+
+    /// Releases many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> releaseAll(List<String> ids) {
+        return changeAll("release", ids, JobsRequest::new);
+    }
+
+    private List<JobOutcome> changeAll(
+            String action, List<String> ids, Function<List<String>, Record> body) {
+        return ids.stream()
+                .gather(Gatherers.windowFixed(ChangeJobs.MAX_JOBS))
+                .map(some ->
+                        collection().at(action).send("POST", body.apply(some), JobOutcomes.class))
+                .flatMap(reply -> reply.value().items().stream())
+                .toList();
     }
 
     /// Sets the size of an elastic job; 0 leaves it to the scheduler.

@@ -373,7 +373,7 @@ public final class Brain {
         }
         return decision.replayed()
                 ? new Outcome.Replayed(index, decision.subject())
-                : new Outcome.Done(index, decision.subject());
+                : new Outcome.Done(index, decision.subject(), decision.refused());
     }
 
     private void wake(long now) {

@@ -116,15 +116,21 @@ class ExitCodesTest {
 
     @Test
     void goesOnAfterOneJobThatCannotBeCancelled() {
-        server.problem("POST /api/v1/jobs/1/cancel", 404, "unknown_job", "there is no job 1")
-                .on("POST /api/v1/jobs/2/cancel", Jobs.running(2));
+        server.on(
+                "POST /api/v1/jobs/cancel",
+                """
+                {"items":[
+                  {"job":"1","problem":{"status":404,"code":"unknown_job","detail":"there is no job 1"}},
+                  {"job":"2","id":2,"name":"train","state":"CANCELLED"}]}
+                """);
 
         Shell.Ran ran = shell.run("cancel", "1", "job/2", "--reason", "wrong data");
 
         assertThat(ran.out()).isEqualTo("job 2 (train) cancelled\n");
         assertThat(ran.err()).contains("job 1: there is no job 1");
         assertThat(ran.code()).isEqualTo(ExitCode.NOT_FOUND);
-        assertThat(server.last().body()).isEqualTo("{\"reason\":\"wrong data\"}");
+        assertThat(server.last().body())
+                .isEqualTo("{\"jobs\":[\"1\",\"2\"],\"reason\":\"wrong data\",\"force\":false}");
     }
 
     @Test

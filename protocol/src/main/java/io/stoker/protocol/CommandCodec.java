@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
@@ -255,6 +256,7 @@ public final class CommandCodec {
             case Command.EndHungAttempt c -> record.setEndHungAttempt(FailureCodec.encode(c));
             case Command.ReportStraggler c -> record.setReportStraggler(FailureCodec.encode(c));
             case Command.NodeCommand c -> NodeCommandCodec.encode(c, record);
+            case ChangeJobs c -> record.setChangeJobs(JobUpdateCodec.encode(c));
             case ApplySettings c ->
                     record.setApplySettings(
                             CommandRecord.ApplySettings.newBuilder()
@@ -406,6 +408,7 @@ public final class CommandCodec {
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
+                case CHANGE_JOBS -> JobUpdateCodec.decode(record.getAt(), record.getChangeJobs());
                 case APPLY_SETTINGS -> applySettings(record, jobs);
                 case REPORT_TRIAL -> SearchCodec.decode(record.getAt(), record.getReportTrial());
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());

@@ -1,6 +1,7 @@
 package io.stoker.protocol;
 
 import io.stoker.model.checkpoint.ResumeChoice;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.PodCommand;
 import io.stoker.protocol.proto.CommandRecord;
@@ -24,6 +25,23 @@ final class JobUpdateCodec {
 
     static Command.ForceCancelJob decode(long at, CommandRecord.CancelJob body) {
         return new Command.ForceCancelJob(at, body.getJobId(), body.getBy(), body.getReason());
+    }
+
+    static CommandRecord.ChangeJobs.Builder encode(ChangeJobs c) {
+        return CommandRecord.ChangeJobs.newBuilder()
+                .setAction(c.action().name())
+                .addAllJobIds(c.jobIds())
+                .setBy(c.by())
+                .setReason(c.reason());
+    }
+
+    static ChangeJobs decode(long at, CommandRecord.ChangeJobs body) {
+        return new ChangeJobs(
+                at,
+                ChangeJobs.Action.valueOf(body.getAction()),
+                body.getJobIdsList(),
+                body.getBy(),
+                body.getReason());
     }
 
     static CommandRecord.SetNodeSelector.Builder encode(Command.SetNodeSelector c) {

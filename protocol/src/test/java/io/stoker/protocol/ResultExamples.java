@@ -9,6 +9,7 @@ import io.stoker.model.ResultRules;
 import io.stoker.model.VersionName;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.NamedResultCommand;
 import io.stoker.model.command.ReportTrial;
@@ -84,6 +85,11 @@ final class ResultExamples {
                         List.of(
                                 new Command.DeleteReservation(at, "demo", "ada"),
                                 new Command.DeleteQueue(at, "nlp", "ada"))));
+        for (ChangeJobs.Action action : ChangeJobs.Action.values()) {
+            all.put(
+                    "ChangeJobs." + action,
+                    new ChangeJobs(at, action, List.of(17L, 300L), "ada", "typo"));
+        }
         all.put("ReportFiles", new ResultCommand.ReportFiles(at, 17, 5, 1, List.of(PART)));
         all.put(
                 "SealParts",

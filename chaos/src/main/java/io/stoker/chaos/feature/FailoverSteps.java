@@ -63,7 +63,7 @@ record FailoverSteps(Client client, Runnable failOver) {
         JobSpec job =
                 JobSpec.named("notifies").toBuilder().environment(variables).held(true).build();
         if (client.send(at -> new Command.SubmitJob(at, job, Optional.empty()))
-                instanceof Outcome.Done(long _, long id)) {
+                instanceof Outcome.Done(long _, long id, var _)) {
             client.send(at -> new Command.CancelJob(at, id, Client.BY, ""));
             failOver.run();
             List<String> ids = pending(id);

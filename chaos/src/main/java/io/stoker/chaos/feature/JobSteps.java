@@ -13,6 +13,7 @@ import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.size.Recommendation;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.Cause;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.InputRules;
@@ -23,11 +24,13 @@ import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.checkpoint.SaveReason;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.ServiceCommand;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.gang.WorkerSize;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.schedule.ScheduleSpec;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
@@ -55,6 +58,7 @@ final class JobSteps {
 
     private static final Pattern JOB_REFERENCE = Pattern.compile("@(\\w+)");
     private static final int SCHEDULE_SECONDS = 1_200;
+    private static final int MAX_TASKS_OF_SET = 50;
     private static final long UNKNOWN_JOB = Integer.MAX_VALUE;
 
     private final Client client;
@@ -81,8 +85,8 @@ final class JobSteps {
             case "submit", "schedule" -> submit(step);
             case "bulky" -> bulky(step);
             case "workflow" -> workflow(step);
-            case "cancel" -> client.send(at -> new Command.CancelJob(at, id, BY, ""));
-            case "force" -> client.send(at -> new Command.ForceCancelJob(at, id, BY, ""));
+            case "cancel" -> change(ChangeJobs.Action.CANCEL, id, step);
+            case "force" -> change(ChangeJobs.Action.FORCE_CANCEL, id, step);
             case "rerun" ->
                     client.send(at -> new Command.ReopenJob(at, id, false, BY, true, choice(step)));
             case "reopen" ->
@@ -97,11 +101,10 @@ final class JobSteps {
                     update(id, OptionalLong.of(step.number(2) * Check.MINUTE), Optional.empty());
             case "move" -> update(id, OptionalLong.empty(), Optional.of(step.word(2)));
             case "scale" -> client.send(at -> new Command.ScaleJob(at, id, step.number(2), BY));
-            case "hold" ->
-                    client.during(
-                            step.number(2),
-                            at -> new Command.HoldJob(at, id, BY),
-                            at -> new Command.ReleaseJob(at, id, BY));
+            case "hold" -> {
+                change(ChangeJobs.Action.HOLD, id, step);
+                client.after(step.number(2), () -> change(ChangeJobs.Action.RELEASE, id, step));
+            }
             case "save" ->
                     client.send(at ->
                             new Command.AskCheckpoint(
@@ -132,6 +135,25 @@ final class JobSteps {
                             new ServiceCommand.ScaleService(
                                     at, name, step.number(2), step.number(2) + 2, BY));
             default -> throw step.invalid("a known step, such as submit or drain");
+        }
+    }
+
+    /// At even seconds the job is part of a set, behind an unknown job and half of its tasks.
+    private void change(ChangeJobs.Action action, long id, Step step) {
+        int tasks =
+                Optional.ofNullable(client.state().jobs().get(id))
+                        .flatMap(job -> job.spec().array())
+                        .map(array -> Math.min(MAX_TASKS_OF_SET, array.count() / 2))
+                        .orElse(0);
+        List<Long> jobs = new ArrayList<>(List.of(UNKNOWN_JOB));
+        IntStream.range(0, tasks).forEach(place -> jobs.add(ArrayTask.numberOf(id, place)));
+        jobs.add(id);
+        var set = new ChangeJobs(cluster.now(), action, jobs, BY, "");
+        if (step.seconds() % 2 != 0 || !client.state().has(ClusterFeature.JOB_SETS)) {
+            client.send(_ -> set.part(id));
+        } else if (client.send(_ -> set) instanceof Outcome.Done done
+                && !done.refused().containsKey(UNKNOWN_JOB)) {
+            throw new Violation("refusal-lost: %s got %s".formatted(set, done));
         }
     }
 

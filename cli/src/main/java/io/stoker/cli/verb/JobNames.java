@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -101,13 +102,39 @@ public record JobNames(StokerClient client, Session session) {
     /// @param action gets the id, and whether it is part of a range
     /// @return the exit code of the last failure; 0 without one
     public int each(List<String> words, Match match, BiConsumer<String, Boolean> action) {
-        int exitCode = ExitCode.OK;
+        return together(words, match, _ -> action);
+    }
+
+    /// The same as [#each], with an action that is made from all ids.
+    public int together(
+            List<String> words,
+            Match match,
+            Function<List<String>, BiConsumer<String, Boolean>> prepare) {
+        record Found(List<String> ids, int exitCode) {}
+        List<Found> found = new ArrayList<>();
         for (String word : words) {
             List<String> ids = new ArrayList<>();
-            int found =
-                    EachName.run("job", List.of(word), session, _ -> ids.addAll(all(word, match)));
-            int done = EachName.run("job", ids, session, id -> action.accept(id, ids.size() > 1));
-            exitCode = done != ExitCode.OK ? done : found != ExitCode.OK ? found : exitCode;
+            found.add(
+                    new Found(
+                            ids,
+                            EachName.run(
+                                    "job",
+                                    List.of(word),
+                                    session,
+                                    _ -> ids.addAll(all(word, match)))));
+        }
+        BiConsumer<String, Boolean> action =
+                prepare.apply(found.stream().flatMap(one -> one.ids().stream()).toList());
+        int exitCode = ExitCode.OK;
+        for (Found one : found) {
+            int done =
+                    EachName.run(
+                            "job",
+                            one.ids(),
+                            session,
+                            id -> action.accept(id, one.ids().size() > 1));
+            int last = done != ExitCode.OK ? done : one.exitCode();
+            exitCode = last != ExitCode.OK ? last : exitCode;
         }
         return exitCode;
     }

@@ -1,5 +1,8 @@
 package io.stoker.client.wire;
 
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+
 /// A call that failed. The message says what was expected and what was found.
 public final class ClientException extends RuntimeException {
     /// The code of a connection that a forward proxy did not make.
@@ -42,6 +45,12 @@ public final class ClientException extends RuntimeException {
         super(message);
         this.kind = kind;
         this.code = code;
+    }
+
+    /// {@return the failure for a problem that a successful reply has for one of its items}
+    public static ClientException of(Json problem) {
+        return new ApiProblem("", (int) problem.at("status").whole(), JsonWriter.line(problem))
+                .failure();
     }
 
     public Kind kind() {

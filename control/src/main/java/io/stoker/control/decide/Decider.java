@@ -9,6 +9,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
@@ -43,8 +44,8 @@ public final class Decider {
 
     private Decider() {}
 
-    /// Decides every command but [Command.CommitPlan], whose gangs are decided one by one by
-    /// [AttemptDecisions#place], each against the state that the earlier ones leave behind.
+    /// Decides every command but [Command.CommitPlan] and [ChangeJobs]. [StateMachine] decides
+    /// their gangs or jobs one by one, each against the state that the earlier ones leave behind.
     public static Decision decide(ClusterState state, Command command) {
         return switch (command) {
             case Command.SubmitJob c -> JobDecisions.submit(state, c);
@@ -74,6 +75,7 @@ public final class Decider {
             case Command.ReviewPromises c -> PromiseDecisions.review(state, c.at());
             case Command.CommitPlan _ ->
                     throw new IllegalArgumentException("a plan is decided gang by gang");
+            case ChangeJobs _ -> throw new IllegalArgumentException("a set is decided job by job");
             case Command.ReportWorkerStarted c -> AttemptDecisions.started(state, c);
             case Command.ReportWorkerExited c -> AttemptDecisions.exited(state, c);
             case Command.ReportCheckpoint c -> CheckpointDecisions.report(state, c);

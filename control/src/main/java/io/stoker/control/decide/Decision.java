@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param rejection the answer no, with or without facts
 /// @param subject number of what was made or changed, 0 when there is none
 /// @param replayed whether an earlier request with the same key did it
-/// @param refused the parts of a plan that do not hold any more, by job, and why
+/// @param refused the parts of a plan or of a set of jobs that were refused, by job, and why
 public record Decision(
         List<Event> events,
         Optional<Rejection> rejection,
@@ -22,7 +22,7 @@ public record Decision(
         boolean replayed,
         Map<Long, Rejection> refused) {
 
-    /// A decision about anything but a plan.
+    /// A decision about anything but a plan or a set of jobs.
     public Decision(
             List<Event> events, Optional<Rejection> rejection, long subject, boolean replayed) {
         this(events, rejection, subject, replayed, Collections.emptySortedMap());

@@ -7,6 +7,7 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClockStep;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.event.Event;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -88,12 +90,28 @@ public final class StateMachine {
     }
 
     private Decision decide(long at, Command command) {
-        Decision decision = Decider.decide(state, command);
-        if (command instanceof Command.FreeMemory && decision.rejection().isEmpty()) {
-            return freeMemory(at);
+        Decision decision;
+        if (command instanceof ChangeJobs set) {
+            decision = changeEach(at, set);
+        } else {
+            decision = Decider.decide(state, command);
+            if (command instanceof Command.FreeMemory && decision.rejection().isEmpty()) {
+                return freeMemory(at);
+            }
+            evolve(at, decision.events());
         }
-        evolve(at, decision.events());
         return withConsequences(at, withReplacements(at, command, withNodeTests(at, decision)));
+    }
+
+    private Decision changeEach(long at, ChangeJobs set) {
+        var events = new ArrayList<Event>();
+        var refused = new TreeMap<Long, Rejection>();
+        for (long id : set.jobIds()) {
+            Decision decision = Decider.decide(state, set.part(id));
+            add(at, decision.events(), events);
+            decision.rejection().ifPresent(why -> refused.put(id, why));
+        }
+        return new Decision(events, Optional.empty(), 0, false, refused);
     }
 
     /// A victim that may not be requeued ends with the plan.

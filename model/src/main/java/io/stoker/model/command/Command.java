@@ -77,6 +77,7 @@ public sealed interface Command
                 PoolCommand,
                 ServiceCommand,
                 ApplySettings,
+                ChangeJobs,
                 ChangeSettings {
 
     /// {@return when the leader accepted it, epoch milliseconds}

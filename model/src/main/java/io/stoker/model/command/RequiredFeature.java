@@ -47,6 +47,7 @@ public final class RequiredFeature {
                             ? ClusterFeature.BASE
                             : ClusterFeature.KEYS_END_WITH_TOKENS;
             case ReportTrial _ -> ClusterFeature.SEARCHES;
+            case ChangeJobs _ -> ClusterFeature.JOB_SETS;
             case ApplySettings _ -> ClusterFeature.APPLIED_SETTINGS;
             case Command.SetDependencies c when c.dependencies().has(DependencyRules.Kind.BEST) ->
                     ClusterFeature.SEARCHES;

@@ -133,6 +133,7 @@ public enum ClusterFeature {
     SEALED_RESULTS(18),
     ROLE_PROGRAMS(18, "roles with their own programs"),
     WORKFLOW_RUNS(18, "a workflow's services, schedule and named steps"),
+    JOB_SETS(18, "one change to many jobs"),
     APPLIED_SETTINGS(18, "files of settings"),
     JOB_ACCOUNTS(18);
 

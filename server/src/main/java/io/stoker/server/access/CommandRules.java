@@ -5,6 +5,7 @@ import io.stoker.model.access.AccessRole;
 import io.stoker.model.access.AccessToken;
 import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.CarriedJobs;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
@@ -91,6 +92,7 @@ final class CommandRules {
             case ServiceCommand c -> service(who, c);
             case PoolCommand.PutPool _, PoolCommand.DeletePool _ -> pool(who);
             case ChangeSettings c -> settings(who, c);
+            case ChangeJobs c -> c.parts().forEach(part -> check(who, part));
             case ApplySettings c -> c.parts().forEach(part -> check(who, part));
             case Command.CreateToken c -> token(who, c.token());
             case Command.ChangeKey c -> key(who, c.id());

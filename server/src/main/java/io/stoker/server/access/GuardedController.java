@@ -86,11 +86,16 @@ public final class GuardedController implements Controller {
         if (all.siteAdmission().isEmpty() || commandAt instanceof SiteAdmission.Checked) {
             return commandAt;
         }
+        requireAllowed(commandAt.apply(all.now()));
+        return siteAdmission().orElseThrow().updated(commandAt);
+    }
+
+    @Override
+    public void requireAllowed(Command command) {
         Identity who = caller.identity();
         if (!who.equals(Identity.ANYBODY)) {
-            rules.check(who, commandAt.apply(all.now()));
+            rules.check(who, command);
         }
-        return siteAdmission().orElseThrow().updated(commandAt);
     }
 
     private LongFunction<Command> allowed(LongFunction<Command> commandAt) {
@@ -211,10 +216,7 @@ public final class GuardedController implements Controller {
     /// Whoever may cancel a job may signal it.
     @Override
     public boolean tell(long jobId, Notice notice) {
-        Identity who = caller.identity();
-        if (!who.equals(Identity.ANYBODY)) {
-            rules.check(who, new Command.CancelJob(all.now(), jobId, who.user(), "signal"));
-        }
+        requireAllowed(new Command.CancelJob(all.now(), jobId, caller.identity().user(), "signal"));
         return all.tell(jobId, notice);
     }
 

@@ -39,6 +39,7 @@ import io.stoker.server.api.gateway.TokenUsageRoutes;
 import io.stoker.server.api.health.HealthRoutes;
 import io.stoker.server.api.history.HistoryRoutes;
 import io.stoker.server.api.job.JobRoutes;
+import io.stoker.server.api.job.JobSetRoutes;
 import io.stoker.server.api.job.ScheduleRoutes;
 import io.stoker.server.api.job.ServiceRoutes;
 import io.stoker.server.api.job.TaskRoutes;
@@ -205,6 +206,7 @@ public final class HttpFaces implements AutoCloseable {
         List<ResourceApi> kinds =
                 List.of(
                         jobs,
+                        new JobSetRoutes(asking),
                         new TaskRoutes(guarded.views()),
                         new LogRoutes(guarded),
                         new TunnelRoutes(guarded, whole, tokens::stillLetsIn),

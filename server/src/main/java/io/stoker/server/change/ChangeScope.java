@@ -2,6 +2,7 @@ package io.stoker.server.change;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.identity.Subject;
 import io.stoker.server.port.Controller;
@@ -115,9 +116,9 @@ public final class ChangeScope {
     }
 
     private static List<Subject> changedBy(Command command, Views views) {
-        return ApplySettings.partsOf(command).stream()
-                .flatMap(part -> ChangedResource.of(part, views).stream())
-                .toList();
+        List<Command> parts =
+                command instanceof ChangeJobs set ? set.parts() : ApplySettings.partsOf(command);
+        return parts.stream().flatMap(part -> ChangedResource.of(part, views).stream()).toList();
     }
 
     private LongFunction<Command> checked(

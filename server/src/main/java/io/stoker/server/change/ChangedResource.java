@@ -5,6 +5,7 @@ import io.stoker.model.access.User;
 import io.stoker.model.access.UserSecret;
 import io.stoker.model.checkpoint.SaveReason;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.DecommissionCommand;
@@ -80,7 +81,9 @@ public final class ChangedResource {
                     case IssuerUserCommand.UnlinkIssuerUser c ->
                             Subject.of(IssuerUser.KIND, c.name());
                     case ChangeSettings c -> c.subject();
-                    // Its events name the resources that it changes.
+                    // The events of these two name the resources that they change.
+                    case ChangeJobs c when !c.jobIds().isEmpty() ->
+                            Subject.of(Subject.JOB, c.jobIds().getFirst());
                     case ApplySettings _ -> Subject.of(Subject.CLUSTER, "");
                     default -> null;
                 });
@@ -100,7 +103,7 @@ public final class ChangedResource {
     /// {@return what to lock: more than the resource, where the rules read others too}
     static Subject lockFor(Command command, Subject resource, Views views) {
         return switch (command) {
-            case UserCommand.DeleteUser _, ApplySettings _ -> ResourceLocks.ALL;
+            case UserCommand.DeleteUser _, ApplySettings _, ChangeJobs _ -> ResourceLocks.ALL;
             // Each of two administrators must not revoke the other's last token.
             case Command _ when resource.kind().equals(Subject.TOKEN) ->
                     Subject.of(Subject.TOKEN, "");

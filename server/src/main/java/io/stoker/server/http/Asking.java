@@ -1,13 +1,19 @@
 package io.stoker.server.http;
 
 import io.stoker.control.Outcome;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.command.RequiredFeature;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.raft.api.JournalException;
+import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.port.Controller;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +50,61 @@ public final class Asking {
                                     needed.description(), needed.level(), reached)));
         }
         return done(await(controller.propose(commandAt)));
+    }
+
+    /// The jobs of a set that stay as they were.
+    ///
+    /// @param denied those that the caller may not change
+    public record Refusals(Map<Long, NotAllowedException> denied, Map<Long, Rejection> rejected) {}
+
+    /// Changes the jobs of a set that the caller may change: with one command, or with one for each
+    /// job until every controller understands sets.
+    public Refusals askEach(ChangeJobs set) {
+        var refusals = new Refusals(new HashMap<>(), new HashMap<>());
+        List<Long> ids = allowed(set, set.jobIds().stream().distinct().toList(), refusals);
+        while (ids.size() > 1 && controller.views().has(ClusterFeature.JOB_SETS)) {
+            List<Long> asked = ids;
+            try {
+                Outcome outcome = await(controller.propose(at -> set.with(at, asked)));
+                if (outcome instanceof Outcome.Done done) {
+                    refusals.rejected().putAll(done.refused());
+                }
+                done(outcome);
+                return refusals;
+            } catch (NotAllowedException denied) {
+                // An ended job may have left the state since it was checked.
+                ids = allowed(set, asked, refusals);
+                if (ids.size() == asked.size()) {
+                    throw denied;
+                }
+            }
+        }
+        ids.forEach(id -> askAlone(set, id, refusals));
+        return refusals;
+    }
+
+    private List<Long> allowed(ChangeJobs set, List<Long> ids, Refusals refusals) {
+        List<Long> allowed = new ArrayList<>();
+        for (long id : ids) {
+            try {
+                controller.requireAllowed(set.part(id));
+                allowed.add(id);
+            } catch (NotAllowedException denied) {
+                refusals.denied().put(id, denied);
+            }
+        }
+        return allowed;
+    }
+
+    private void askAlone(ChangeJobs set, long id, Refusals refusals) {
+        try {
+            switch (await(controller.propose(at -> set.with(at, List.of()).part(id)))) {
+                case Outcome.Refused(Rejection why) -> refusals.rejected().put(id, why);
+                case Outcome other -> done(other);
+            }
+        } catch (NotAllowedException denied) {
+            refusals.denied().put(id, denied);
+        }
     }
 
     /// Changes settings. The brain checks the feature level of the result.

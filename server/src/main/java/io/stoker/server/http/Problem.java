@@ -159,7 +159,7 @@ public record Problem(
         return code.status();
     }
 
-    ProblemDetails json(String instance, String requestId) {
+    public ProblemDetails json(String instance, String requestId) {
         return new ProblemDetails(
                 "/problems/" + code.code(),
                 code.title(),

@@ -20,7 +20,7 @@ public final class Request {
     private final Function<String, Optional<String>> headers;
     private final Optional<byte[]> body;
     private final String id;
-    private List<String> auditedParts = List.of();
+    private List<AuditedPart> auditedParts = List.of();
     private boolean unknownWhenRead;
     private Client client = Client.NONE;
     private RouteTable.Match match = new RouteTable.Nothing();
@@ -62,12 +62,18 @@ public final class Request {
         return body.orElseGet(() -> new byte[0]);
     }
 
-    /// Names the changes that this request has made together. Each gets a line in the audit log.
-    public void auditParts(List<String> parts) {
+    /// One of several changes that a request asks for.
+    ///
+    /// @param what such as `POST /api/v1/jobs/12/cancel`
+    /// @param refusal the HTTP status of its own refusal; 0 if it fares as the request does
+    public record AuditedPart(String what, int refusal) {}
+
+    /// Names the changes that this request makes together. Each gets a line in the audit log.
+    public void auditParts(List<AuditedPart> parts) {
         auditedParts = List.copyOf(parts);
     }
 
-    public List<String> auditedParts() {
+    public List<AuditedPart> auditedParts() {
         return auditedParts;
     }
 

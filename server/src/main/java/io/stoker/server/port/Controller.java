@@ -88,6 +88,9 @@ public interface Controller extends JobSignals {
     /// Connects to a worker's agent. The caller closes the connection.
     CompletableFuture<Duplex> tunnel(TunnelRequest request);
 
+    /// Refuses a caller who may not give this command.
+    default void requireAllowed(Command command) {}
+
     /// Refuses a caller who may not open this tunnel.
     default void requireAccess(TunnelRequest request) {}
 

@@ -2,23 +2,30 @@ package io.stoker.server.slurm;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.JobState;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.image.JobImage;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.change.ConflictException;
+import io.stoker.server.http.Asking;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 
 /// Proposes one Slurm command's changes to the asker's own jobs.
 record JobActions(Controller controller, Question question) {
@@ -26,9 +33,69 @@ record JobActions(Controller controller, Question question) {
 
     /// Acts on each job that the ids name. As under Slurm, one that fails does not stop the others.
     Answer each(List<String> ids, Consumer<JobImage> action) {
-        var finder = new JobIds(controller.views());
-        // A text that is no id stops the command before anything is done.
-        List<List<JobImage>> named = ids.stream().map(finder::named).toList();
+        return report(ids, named(ids), job -> onCurrent(job, action));
+    }
+
+    /// Changes the jobs that the ids name in one step, so that none starts in between.
+    ///
+    /// @param wanted whether a job needs the change; it may refuse the job with a [SlurmError]
+    Answer together(List<String> ids, ChangeJobs.Action action, Predicate<JobImage> wanted) {
+        List<List<JobImage>> named = named(ids);
+        Map<Long, RuntimeException> failures = new HashMap<>();
+        List<Long> jobs = new ArrayList<>();
+        for (JobImage job : named.stream().flatMap(List::stream).toList()) {
+            try {
+                if (wanted.test(job)) {
+                    requireOwn(job);
+                    jobs.add(job.id());
+                }
+            } catch (SlurmError refused) {
+                failures.put(job.id(), refused);
+            }
+        }
+        jobs.stream()
+                .gather(Gatherers.windowFixed(ChangeJobs.MAX_JOBS))
+                .forEach(some -> change(action, some, failures));
+        return report(
+                ids,
+                named,
+                job -> {
+                    if (failures.get(job.id()) instanceof RuntimeException failure) {
+                        throw failure;
+                    }
+                });
+    }
+
+    private void change(
+            ChangeJobs.Action action, List<Long> ids, Map<Long, RuntimeException> failures) {
+        boolean cancels = action == ChangeJobs.Action.CANCEL;
+        var set =
+                new ChangeJobs(
+                        controller.now(), action, ids, question.user(), cancels ? "scancel" : "");
+        try {
+            Asking.Refusals refusals =
+                    ChangeScope.run(
+                            controller,
+                            Optional.empty(),
+                            () -> new Asking(controller).askEach(set));
+            failures.putAll(refusals.denied());
+            // Only a job that has ended meanwhile, perhaps with its array, is not cancelled.
+            if (!cancels) {
+                refusals.rejected()
+                        .forEach((id, why) ->
+                                error(why).ifPresent(error -> failures.put(id, error)));
+            }
+        } catch (ProblemException | NotAllowedException | ConflictException refused) {
+            ids.forEach(id -> failures.put(id, refused));
+        }
+    }
+
+    /// A text that is no id stops the command before anything is done.
+    private List<List<JobImage>> named(List<String> ids) {
+        return ids.stream().map(new JobIds(controller.views())::named).toList();
+    }
+
+    private Answer report(List<String> ids, List<List<JobImage>> named, Consumer<JobImage> action) {
         StringBuilder errors = new StringBuilder();
         int code = 0;
         for (int i = 0; i < ids.size(); i++) {
@@ -36,8 +103,11 @@ record JobActions(Controller controller, Question question) {
                 if (named.get(i).isEmpty()) {
                     throw SlurmError.unknownJob();
                 }
-                named.get(i).forEach(job -> onCurrent(job, action));
-            } catch (IllegalArgumentException | NotAllowedException | ConflictException refused) {
+                named.get(i).forEach(action);
+            } catch (IllegalArgumentException
+                    | ProblemException
+                    | NotAllowedException
+                    | ConflictException refused) {
                 Answer failure = failure(ids.get(i), refused);
                 errors.append(failure.errors());
                 code = Math.max(code, failure.code());
@@ -108,6 +178,19 @@ record JobActions(Controller controller, Question question) {
         await(commandAt);
     }
 
+    private Optional<RuntimeException> error(Rejection rejection) {
+        return switch (rejection) {
+            // Asked again, because the first answer was lost on its way.
+            case Rejection.NothingToDo _ -> Optional.empty();
+            case Rejection.WrongState wrong when wrong.state().terminal() ->
+                    Optional.of(
+                            question.command().equals("scancel")
+                                    ? SlurmError.ended()
+                                    : new SlurmError("Job has already finished"));
+            default -> Optional.of(new IllegalArgumentException(rejection.message()));
+        };
+    }
+
     /// {@return number of what was made or changed}
     ///
     /// @throws SlurmError only if the job has ended
@@ -117,14 +200,12 @@ record JobActions(Controller controller, Question question) {
             return switch (outcome) {
                 case Outcome.Done done -> done.subject();
                 case Outcome.Replayed replayed -> replayed.subject();
-                // Asked again, because the first answer was lost on its way.
-                case Outcome.Refused(Rejection.NothingToDo _) -> 0;
-                case Outcome.Refused(Rejection.WrongState wrong) when wrong.state().terminal() ->
-                        throw question.command().equals("scancel")
-                                ? SlurmError.ended()
-                                : new SlurmError("Job has already finished");
-                case Outcome.Refused(Rejection rejection) ->
-                        throw new IllegalArgumentException(rejection.message());
+                case Outcome.Refused(Rejection rejection) -> {
+                    if (error(rejection).orElse(null) instanceof RuntimeException error) {
+                        throw error;
+                    }
+                    yield 0;
+                }
                 case Outcome.NotLeader() ->
                         throw new IllegalArgumentException("the leader is changing; try again");
             };

@@ -1,6 +1,7 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.LaunchRules;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.image.JobImage;
 import io.stoker.server.port.JobSignals;
@@ -77,7 +78,9 @@ record Scancel(Views views, Question question, JobActions actions) {
         } else if (ids.isEmpty()) {
             throw new IllegalArgumentException("No job identification provided");
         }
-        return actions.each(ids, job -> act(job, "", signal));
+        return signal == KILL
+                ? actions.together(ids, ChangeJobs.Action.CANCEL, this::isOpen)
+                : actions.each(ids, job -> act(job, "", signal));
     }
 
     static int signal(Question question) {
@@ -133,12 +136,16 @@ record Scancel(Views views, Question question, JobActions actions) {
     }
 
     private void cancel(JobImage job) {
+        if (isOpen(job)) {
+            actions.act(job, at -> new Command.CancelJob(at, job.id(), question.user(), "scancel"));
+        }
+    }
+
+    private boolean isOpen(JobImage job) {
         if (job.state().terminal() && job.spec().task().isEmpty()) {
             throw SlurmError.ended();
         }
         // A job may have ended meanwhile, perhaps with its array.
-        if (views.job(job.id()).filter(now -> !now.state().terminal()).isPresent()) {
-            actions.act(job, at -> new Command.CancelJob(at, job.id(), question.user(), "scancel"));
-        }
+        return views.job(job.id()).filter(now -> !now.state().terminal()).isPresent();
     }
 }

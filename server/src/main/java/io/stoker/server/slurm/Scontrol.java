@@ -2,6 +2,7 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.DependencyRules;
 import io.stoker.model.checkpoint.ResumeChoice;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.image.JobImage;
@@ -62,13 +63,25 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
             case "ping" -> new Answer(0, "Slurmctld(primary) at stoker is UP\n", "");
             case "show" -> show(rest);
             case "update" -> update(rest);
+            case "hold", "uhold" -> actions.together(ids(rest), ChangeJobs.Action.HOLD, _ -> true);
+            case "release" -> actions.together(ids(rest), ChangeJobs.Action.RELEASE, _ -> true);
             default ->
                     actions.each(
-                            JobIds.split(rest).stream()
-                                    .map(id -> id.replaceFirst("(?i)^job(id)?=", ""))
-                                    .toList(),
-                            job -> act(verb, job));
+                            ids(rest),
+                            job -> {
+                                boolean held = verb.equals("requeuehold");
+                                requeue(job, held);
+                                if (held) {
+                                    hold(job);
+                                }
+                            });
         };
+    }
+
+    private static List<String> ids(List<String> words) {
+        return JobIds.split(words).stream()
+                .map(id -> id.replaceFirst("(?i)^job(id)?=", ""))
+                .toList();
     }
 
     /// Keywords may be shortened, in any letter case.
@@ -87,17 +100,8 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                                                 String.join(", ", known))));
     }
 
-    private void act(String verb, JobImage job) {
-        String by = question.user();
-        if (verb.startsWith("requeue")) {
-            requeue(job, verb.endsWith("hold"));
-        }
-        if (verb.endsWith("hold")) {
-            actions.act(job, at -> new Command.HoldJob(at, job.id(), by));
-        }
-        if (verb.equals("release")) {
-            actions.act(job, at -> new Command.ReleaseJob(at, job.id(), by));
-        }
+    private void hold(JobImage job) {
+        actions.act(job, at -> new Command.HoldJob(at, job.id(), question.user()));
     }
 
     private void requeue(JobImage job, boolean held) {
@@ -182,7 +186,7 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                     "update: expected one of %s, found %s; for anything else, submit the job again"
                             .formatted(JobUpdates.KEYS, key));
         }
-        return job -> act("hold", job);
+        return this::hold;
     }
 
     private DependencyRules dependencies(String text) {

@@ -250,6 +250,9 @@ final class ApiTour {
                 """
                 POST /api/v1/jobs/7/hold => /status/heldBy /status/reason
                 POST /api/v1/jobs/7/release => /status/heldBy
+                POST /api/v1/jobs/hold {'jobs':['999']}
+                POST /api/v1/jobs/release {'jobs':['7_1']}
+                POST /api/v1/jobs/cancel {'jobs':['999'],'reason':'typo'}
                 POST /api/v1/jobs/7/priority {'priority':'high'} => /spec/priority
                 POST /api/v1/jobs/7/dependencies {'dependencies':'afterok:1'} => /spec/dependencies
                 POST /api/v1/jobs/2/scale {'workers':1} => /spec/elastic

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.CancelRequest;
+import io.stoker.api.JobOutcomes.JobOutcome;
 import io.stoker.api.RequeueRequest;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.SubmittedWorkflow;
@@ -8,9 +9,11 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
@@ -18,10 +21,12 @@ import io.stoker.cli.verb.requeue.RequeueOptions;
 import io.stoker.cli.verb.workflow.WorkflowVerb;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
+import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -171,61 +176,90 @@ public record JobAction(Kind kind) implements Verb {
 
     private int changeJobs(
             JobNames names,
-            List<String> ids,
+            List<String> words,
             boolean ofUser,
             Arguments arguments,
             Session session) {
         Jobs jobs = names.client().jobs();
-        return names.each(
-                ids,
+        return names.together(
+                words,
                 kind == Kind.REQUEUE ? JobNames.Match.ONLY : JobNames.Match.UNFINISHED,
-                (id, inRange) -> {
-                    boolean listed = ofUser || inRange && kind == Kind.CANCEL;
-                    Reply<Job> job =
-                            switch (kind) {
-                                case CANCEL -> cancel(jobs, id, arguments, listed);
-                                case REQUEUE ->
-                                        jobs.requeueWith(
-                                                id,
-                                                RequeueOptions.read(arguments, session, jobs, id));
-                                case HOLD -> jobs.hold(id);
-                                case RELEASE -> jobs.release(id);
-                            };
-                    if (kind == Kind.REQUEUE) {
-                        warn(job.value(), arguments, session);
+                ids -> {
+                    // A requeue may ask a question about each job.
+                    if (kind == Kind.REQUEUE || ids.size() == 1 && !ofUser) {
+                        return (id, _) -> changeOne(jobs, id, arguments, session);
                     }
-                    JobColumns.print(
-                            arguments,
-                            session,
-                            job,
-                            () ->
-                                    session.out()
-                                            .printf(
-                                                    "job %s (%s) %s%n",
-                                                    id,
-                                                    job.value().metadata().name(),
-                                                    listed || leftAlone(job.value(), arguments)
-                                                            ? job.value()
-                                                                    .status()
-                                                                    .state()
-                                                                    .toLowerCase(Locale.ROOT)
-                                                            : kind.done));
+                    Iterator<JobOutcome> outcomes = changeAll(jobs, ids, arguments).iterator();
+                    return (_, inRange) ->
+                            report(
+                                    jobs,
+                                    outcomes.next(),
+                                    ofUser || inRange && kind == Kind.CANCEL,
+                                    arguments,
+                                    session);
                 });
     }
 
-    /// @param listed whether it comes from a list, so that it may have ended since
-    private static Reply<Job> cancel(Jobs jobs, String id, Arguments arguments, boolean listed) {
+    private void changeOne(Jobs jobs, String id, Arguments arguments, Session session) {
         String reason = arguments.textOrNull("--reason");
-        try {
-            return arguments.has("--force")
-                    ? jobs.forceCancel(id, reason)
-                    : jobs.cancel(id, reason);
-        } catch (ClientException refused) {
-            if (listed && CliFailure.of(refused).exitCode() == ExitCode.CONFLICT) {
-                return jobs.get(id);
-            }
-            throw refused;
+        Reply<Job> reply =
+                switch (kind) {
+                    case CANCEL ->
+                            arguments.has("--force")
+                                    ? jobs.forceCancel(id, reason)
+                                    : jobs.cancel(id, reason);
+                    case REQUEUE ->
+                            jobs.requeueWith(id, RequeueOptions.read(arguments, session, jobs, id));
+                    case HOLD -> jobs.hold(id);
+                    case RELEASE -> jobs.release(id);
+                };
+        Job job = reply.value();
+        if (kind == Kind.REQUEUE) {
+            warn(job, arguments, session);
         }
+        String done = leftAlone(job, arguments) ? job.status().state() : kind.done;
+        JobColumns.print(
+                arguments, session, reply, () -> say(session, id, job.metadata().name(), done));
+    }
+
+    private List<JobOutcome> changeAll(Jobs jobs, List<String> ids, Arguments arguments) {
+        return switch (kind) {
+            case CANCEL ->
+                    jobs.cancelAll(ids, arguments.textOrNull("--reason"), arguments.has("--force"));
+            case HOLD -> jobs.holdAll(ids);
+            case RELEASE -> jobs.releaseAll(ids);
+            case REQUEUE -> throw new IllegalStateException("jobs are requeued one by one");
+        };
+    }
+
+    /// @param listed whether the job comes from a list, so that it may have ended since
+    private void report(
+            Jobs jobs, JobOutcome outcome, boolean listed, Arguments arguments, Session session) {
+        if (outcome.job().isEmpty()) {
+            throw CliFailure.usage("expected a name or id, found an empty one");
+        }
+        if (outcome.problem() != null) {
+            ClientException refused = ClientException.of(RecordJson.write(outcome.problem()));
+            if (!listed || refused.kind() != ClientException.Kind.CONFLICT) {
+                throw refused;
+            }
+        }
+        OutputFormat format = Listing.format(arguments);
+        if (format.forPeople()) {
+            say(
+                    session,
+                    outcome.job(),
+                    Cells.text(outcome.name()),
+                    listed ? Cells.text(outcome.state()) : kind.done);
+        } else if (format == OutputFormat.NAME) {
+            session.out().println("job/" + outcome.id());
+        } else {
+            JobColumns.print(arguments, session, jobs.get(outcome.job()), () -> {});
+        }
+    }
+
+    private static void say(Session session, String id, String name, String done) {
+        session.out().println("job " + id + " (" + name + ") " + done.toLowerCase(Locale.ROOT));
     }
 
     /// Waiting jobs come first, or they would start on the GPUs of the others.

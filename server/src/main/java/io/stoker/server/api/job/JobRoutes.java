@@ -445,13 +445,16 @@ public final class JobRoutes implements ResourceApi {
     private Reply act(long id, LongFunction<Command> commandAt) {
         JobImage job = job(id);
         if (views.job(id).isEmpty()) {
-            throw new ProblemException(
-                    Problem.of(
-                            new Rejection.WrongState(
-                                    id, job.state(), "a job that has ended cannot be changed")));
+            throw new ProblemException(onlyInHistory(job));
         }
         asking.ask(commandAt);
         return Reply.json(new JobShape(views, controller.now()).full(job(id)));
+    }
+
+    static Problem onlyInHistory(JobImage job) {
+        return Problem.of(
+                new Rejection.WrongState(
+                        job.id(), job.state(), "a job that has ended cannot be changed"));
     }
 
     static CancelRequest cancelRequest(Request request) {

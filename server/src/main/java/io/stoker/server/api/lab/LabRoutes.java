@@ -114,6 +114,9 @@ public record LabRoutes(Asking asking, Caller caller, Optional<IssuerConfig> iss
                             .map(change ->
                                     String.join(" ", change.action(), change.kind(), change.name())
                                             .strip())
+                            .map(part ->
+                                    new Request.AuditedPart(
+                                            "POST " + request.path() + " " + part, 0))
                             .toList());
         } else if (!plan.changes.isEmpty()) {
             asking.dryRun(plan::command);

@@ -57,11 +57,31 @@ final class AuditFilter implements Filter {
         if (!audited && status != 401 && status != 403) {
             return;
         }
-        // After 5xx a change may have been made, so it is logged, unless the caller is unknown.
-        boolean refusal = status >= 400 && (status < 500 || who.equals(STRANGER));
         // The query of a tunnel names the rank and the port.
         String what =
                 request.method() + " " + (status == 101 ? request.pathAndQuery() : request.path());
+        note(log, at, who, what, status, made);
+        if (!isRefusal(status, who)) {
+            for (Request.AuditedPart part : request.auditedParts()) {
+                note(
+                        log,
+                        at,
+                        who,
+                        part.what(),
+                        part.refusal() == 0 ? status : part.refusal(),
+                        made);
+            }
+        }
+    }
+
+    /// After 5xx a change may have been made, so it is logged, unless the caller is unknown.
+    private static boolean isRefusal(int status, Identity who) {
+        return status >= 400 && (status < 500 || who.equals(STRANGER));
+    }
+
+    private static void note(
+            AuditLog log, long at, Identity who, String what, int status, String made) {
+        boolean refusal = isRefusal(status, who);
         int length = Math.min(what.length(), refusal ? MOST_REFUSED_CHARACTERS : MOST_CHARACTERS);
         var entry =
                 new AuditEntry(
@@ -70,11 +90,6 @@ final class AuditFilter implements Filter {
             log.noteRefusal(entry);
         } else {
             log.note(entry);
-            for (String part : request.auditedParts()) {
-                log.note(
-                        new AuditEntry(
-                                at, who.user(), who.tokenId(), what + " " + part, status, made));
-            }
         }
     }
 }
