@@ -55,7 +55,7 @@ modules=java.base,java.naming,java.net.http,java.sql,jdk.jfr,jdk.management,jdk.
 id="$version-$(cd "$payload" && find . -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c1-12)"
 mv "$payload" "$tree/builds/$id"
 ln -s "builds/$id" "$tree/current"
-cp stoker deploy/{slurm-commands,pam-adopt}.sh "$tree/bin/"
+cp stoker deploy/{resident,pam-adopt}.sh "$tree/bin/"
 cp -R deploy/{systemd,apparmor,config,prometheus,grafana} "$tree/"
 # The manual, and the files that it links to.
 tar -cf - --exclude=target LICENSE ./*.md docs bench/*.md deploy/helm examples | tar -xf - -C "$tree"

@@ -1,5 +1,6 @@
 package io.stoker.cli;
 
+import io.stoker.cli.core.Caller;
 import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
@@ -11,7 +12,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,17 +32,15 @@ public final class Main {
     /// Runs one command line and ends the process with its exit code.
     public static void main(String[] words) {
         loadBigDecimal();
-        PrintStream out = stream(FileDescriptor.out, false);
-        PrintStream err = stream(FileDescriptor.err, true);
+        PrintStream out = Session.printing(new FileOutputStream(FileDescriptor.out), false);
+        PrintStream err = Session.printing(new FileOutputStream(FileDescriptor.err), true);
         Map<String, String> properties = new LinkedHashMap<>();
         for (String name : PROPERTIES) {
             properties.put(name, System.getProperty(name, ""));
         }
         Map<String, String> environment = new LinkedHashMap<>(OwnEnvironment.get());
         for (String name : System.getProperties().stringPropertyNames()) {
-            if (name.startsWith("stoker.slurm.")) {
-                properties.put(name, System.getProperty(name, ""));
-            } else if (name.startsWith(SshVerb.VARIABLE_PROPERTY)) {
+            if (name.startsWith(SshVerb.VARIABLE_PROPERTY)) {
                 environment.put(
                         name.substring(SshVerb.VARIABLE_PROPERTY.length()),
                         System.getProperty(name, ""));
@@ -58,7 +56,8 @@ public final class Main {
                         terminal,
                         environment,
                         properties,
-                        Path.of("").toAbsolutePath());
+                        Path.of("").toAbsolutePath(),
+                        Caller.SELF);
         int code = new CommandTree(Verbs.all()).run(List.of(words), session);
         out.flush();
         err.flush();
@@ -75,11 +74,5 @@ public final class Main {
                 .group(Thread.currentThread().getThreadGroup().getParent())
                 .daemon()
                 .start(() -> BigDecimal.ONE.signum());
-    }
-
-    private static PrintStream stream(FileDescriptor descriptor, boolean flushing) {
-        FileOutputStream file = new FileOutputStream(descriptor);
-        return new PrintStream(
-                new java.io.BufferedOutputStream(file, 8 * 1024), flushing, StandardCharsets.UTF_8);
     }
 }

@@ -58,6 +58,7 @@ import io.stoker.cli.verb.tool.VersionVerb;
 import io.stoker.cli.verb.usage.PriceVerb;
 import io.stoker.cli.verb.usage.UsageVerb;
 import io.stoker.cli.verb.workflow.WorkflowVerb;
+import io.stoker.dist.resident.ResidentVerb;
 import io.stoker.dist.verb.admin.AgentVerb;
 import io.stoker.dist.verb.admin.AuditVerb;
 import io.stoker.dist.verb.admin.BackupVerb;
@@ -182,6 +183,7 @@ public final class Verbs {
                 new BenchVerb(),
                 new CompletionVerb(Verbs::all),
                 new VersionVerb(),
+                new ResidentVerb(Verbs::all),
                 new TrainVerb(Verbs::all));
     }
 }

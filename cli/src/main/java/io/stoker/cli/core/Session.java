@@ -2,8 +2,11 @@ package io.stoker.cli.core;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.spec.json.JsonWriter;
+import java.io.BufferedOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,11 +26,29 @@ public record Session(
         Terminal terminal,
         Map<String, String> environment,
         Map<String, String> properties,
-        Path workingDirectory) {
+        Path workingDirectory,
+        Caller caller) {
 
     public Session {
         environment = Map.copyOf(environment);
         properties = Map.copyOf(properties);
+    }
+
+    /// A session of a program that has streams of its own.
+    public Session(
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            Terminal terminal,
+            Map<String, String> environment,
+            Map<String, String> properties,
+            Path workingDirectory) {
+        this(in, out, err, terminal, environment, properties, workingDirectory, Caller.NONE);
+    }
+
+    /// {@return a command's standard output or error}
+    public static PrintStream printing(OutputStream bytes, boolean flushing) {
+        return new PrintStream(new BufferedOutputStream(bytes), flushing, StandardCharsets.UTF_8);
     }
 
     /// {@return the same session without colour}

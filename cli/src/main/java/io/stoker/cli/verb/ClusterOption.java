@@ -128,7 +128,9 @@ public final class ClusterOption {
                                     ServerTrust.context(cluster.ca().get()).getSocketFactory())
                             : Optional.empty();
             return Servers.strict(
-                    new HttpWire(sockets).through(new Proxies(session.environment())));
+                    new HttpWire(sockets)
+                            .through(new Proxies(session.environment()))
+                            .withSockets(session.caller()::newSocket));
         } catch (IOException unusable) {
             throw new ClientException(
                     ClientException.Kind.INVALID,

@@ -105,7 +105,8 @@ public final class Servers {
                                 secure
                                         ? AuthorityFiles.sockets(target.settings(), session)
                                         : Optional.empty())
-                        .through(proxies(uris, session));
+                        .through(proxies(uris, session))
+                        .withSockets(session.caller()::newSocket);
         return new StokerClient(new ServerClient(servers, strict(transport), session::say));
     }
 

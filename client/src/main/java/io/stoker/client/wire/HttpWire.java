@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ public final class HttpWire implements Transport {
     private final boolean keepsAlive;
     private final Function<URI, Optional<HttpProxy>> proxies;
 
+    private final Supplier<Socket> newSockets;
+
     private final AtomicReference<@Nullable Idle> idle = new AtomicReference<>();
 
     private final ListenerCheck listeners = new ListenerCheck();
@@ -45,13 +48,15 @@ public final class HttpWire implements Transport {
 
     /// @param sockets make connections to an `https` server; Java's own when absent
     public HttpWire(Optional<SSLSocketFactory> sockets) {
-        this(sockets, false, Proxies.NONE);
+        this(sockets, false, Proxies.NONE, Socket::new);
     }
 
     private HttpWire(
             Optional<SSLSocketFactory> sockets,
             boolean keepsAlive,
-            Function<URI, Optional<HttpProxy>> proxies) {
+            Function<URI, Optional<HttpProxy>> proxies,
+            Supplier<Socket> newSockets) {
+        this.newSockets = newSockets;
         this.proxies = proxies;
         this.sockets = sockets;
         this.keepsAlive = keepsAlive;
@@ -60,12 +65,17 @@ public final class HttpWire implements Transport {
     /// {@return a transport that keeps its last connection open for the next repeatable request} It
     /// suits a command, whose exit closes that connection.
     public static HttpWire keepingAlive(Optional<SSLSocketFactory> sockets) {
-        return new HttpWire(sockets, true, Proxies.NONE);
+        return new HttpWire(sockets, true, Proxies.NONE, Socket::new);
     }
 
     /// {@return the same, with a proxy for some servers}
     public HttpWire through(Function<URI, Optional<HttpProxy>> chosen) {
-        return new HttpWire(sockets, keepsAlive, chosen);
+        return new HttpWire(sockets, keepsAlive, chosen, newSockets);
+    }
+
+    /// {@return the same, with unconnected sockets from one who closes them in the end}
+    public HttpWire withSockets(Supplier<Socket> owned) {
+        return new HttpWire(sockets, keepsAlive, proxies, owned);
     }
 
     @Override
@@ -179,9 +189,10 @@ public final class HttpWire implements Transport {
         Optional<HttpProxy> proxy = proxies.apply(server);
         Socket plain =
                 proxy.isPresent()
-                        ? ProxyTunnel.open(proxy.get(), server)
+                        ? ProxyTunnel.open(newSockets.get(), proxy.get(), server)
                         : connected(
-                                new Socket(), new InetSocketAddress(host(server), port(server)));
+                                newSockets.get(),
+                                new InetSocketAddress(host(server), port(server)));
         return handshake(plain, server, readMillis);
     }
 

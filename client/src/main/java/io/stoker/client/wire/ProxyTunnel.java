@@ -12,8 +12,7 @@ final class ProxyTunnel {
 
     private ProxyTunnel() {}
 
-    static Socket open(HttpProxy proxy, URI server) throws IOException {
-        var socket = new Socket();
+    static Socket open(Socket socket, HttpProxy proxy, URI server) throws IOException {
         try {
             HttpWire.connected(socket, proxy.address()).setSoTimeout(REPLY_MILLIS);
             String target = server.getHost() + ":" + HttpWire.port(server);

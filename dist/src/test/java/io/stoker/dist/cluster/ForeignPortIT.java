@@ -166,23 +166,6 @@ class ForeignPortIT {
     }
 
     @Test
-    void slurmsCommandsUseCurlOnlyWhileTheCheckedAccountListens() throws Exception {
-        int own = URI.create(controller.url()).getPort();
-
-        assertThat(slurmListens(own)).isTrue();
-        assertThat(slurmListens(forwardToApi("daemon").port())).isFalse();
-        assertThat(slurmListens(FreePorts.next())).isFalse();
-    }
-
-    private boolean slurmListens(int port) throws Exception {
-        String text =
-                ". ../deploy/slurm-commands.sh; port=:%04X listener=$(id -u nobody) slurm_listens"
-                        .formatted(port);
-        return start(List.of(), List.of("bash", "-c", text), folder.resolve("slurm.log")).waitFor()
-                == 0;
-    }
-
-    @Test
     void rootsAgentStaysWithTheAccountOfItsFirstController() throws Exception {
         Path log = folder.resolve("agent.log");
         start(List.of(), agent(agentsPort), log);

@@ -4,18 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
-import io.stoker.spec.slurm.SlurmOptions;
 import io.stoker.testing.Large;
 import io.stoker.testing.Slow;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -39,7 +35,8 @@ class SlurmCallsIT {
             print(*(functools.reduce(step, path.split("."), top) for path in sys.argv[1:]))' "$@"; }
             """;
 
-    private final Map<String, String> variables = new TreeMap<>();
+    private Map<String, String> variables;
+    private Installation installed;
     private Path folder;
     private LiveProcess cluster;
 
@@ -49,19 +46,10 @@ class SlurmCallsIT {
         cluster = LiveProcess.start("up", folder, "--tls", "on", "--gpus", "2", "--name", "n1");
         String url = cluster.url().replace("http:", "https:");
         String user = System.getProperty("user.name");
-        install();
-        variables.putAll(
-                Map.of(
-                        "HOME",
-                        folder.toString(),
-                        "PATH",
-                        folder + "/bin:" + System.getenv("PATH"),
-                        "STOKER_SERVER",
-                        url,
-                        "USER",
-                        user,
-                        "STOKER_TOKEN_FILE",
-                        folder + "/token"));
+        installed = new Installation(folder);
+        variables = installed.variables;
+        variables.put("STOKER_SERVER", url);
+        variables.put("STOKER_TOKEN_FILE", folder + "/token");
         Files.writeString(
                 folder.resolve("job.sh"), "#!/bin/sh\n#SBATCH -H --mail-type=END\ntrue\n");
         signIn("another", "submitter");
@@ -79,7 +67,8 @@ class SlurmCallsIT {
 
     @AfterAll
     void stop() throws Exception {
-        try (LiveProcess running = cluster) {
+        try (LiveProcess running = cluster;
+                Installation _ = installed) {
             bash("scancel --me");
             running.stop();
         }
@@ -95,47 +84,8 @@ class SlurmCallsIT {
         Files.writeString(folder.resolve("token"), made.out());
     }
 
-    /// An installation whose `java` counts its starts and has the test's classes, and whose `curl`
-    /// writes down its arguments.
-    private void install() throws IOException {
-        Path bin = Files.createDirectories(folder.resolve("bin"));
-        program(bin.resolve("stoker"), Files.readString(Path.of("../stoker")));
-        Files.copy(Path.of("../deploy/slurm-commands.sh"), bin.resolve("slurm-commands.sh"));
-        for (String name : SlurmOptions.COMMANDS) {
-            Files.createSymbolicLink(bin.resolve(name), bin.resolve("stoker"));
-        }
-        Files.createSymbolicLink(bin.resolve("srun"), bin.resolve("stoker"));
-        program(
-                Files.createDirectories(folder.resolve("current/runtime/bin")).resolve("java"),
-                "#!/bin/bash\necho >>~/starts\nexec '%s/bin/java' \"${@/#*classes.jar/'%s'}\"\n"
-                        .formatted(
-                                System.getProperty("java.home"),
-                                System.getProperty("java.class.path")));
-        program(
-                bin.resolve("curl"),
-                "#!/bin/sh\necho \"$*\" >>~/arguments\nPATH=${PATH#*:}\nexec curl \"$@\"\n");
-        Files.writeString(folder.resolve("current/lib.list"), "classes.jar\n");
-    }
-
-    private static void program(Path file, String text) throws IOException {
-        Files.setPosixFilePermissions(
-                Files.writeString(file, text), PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
-
-    private String bash(String line) throws Exception {
-        var builder =
-                new ProcessBuilder("timeout", "120", "bash", "-c", line)
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().putAll(variables);
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-    }
-
-    private long javaStarts() throws IOException {
-        return Files.size(folder.resolve("starts"));
+    private String bash(String line) throws IOException {
+        return installed.bash(line);
     }
 
     @ParameterizedTest
@@ -156,8 +106,8 @@ class SlurmCallsIT {
                             .formatted(calls.get(i).getFirst(), results.resolve("" + i)));
         }
         Files.writeString(results.resolve("calls.sh"), script);
-        bash("sinfo");
-        long starts = javaStarts();
+        bash("sinfo; sinfo");
+        long starts = installed.javaStarts();
 
         assertThat(bash("cp job.sh %1$s; cd %1$s; %2$s calls.sh".formatted(results, runner)))
                 .isEmpty();
@@ -172,8 +122,8 @@ class SlurmCallsIT {
             }
         }
         assertThat(wrong).isEmpty();
-        assertThat(javaStarts()).isEqualTo(starts);
-        assertThat(bash("grep -rlFf token arguments .local/state/stoker/slurm")).isEmpty();
+        assertThat(installed.javaStarts()).isEqualTo(starts);
+        assertThat(bash("grep -rlFf token stoker-resident")).isEmpty();
     }
 
     private String expected(List<String> call, String mark) {
@@ -186,15 +136,6 @@ class SlurmCallsIT {
             lines = lines.replace("$" + variable.getKey(), variable.getValue());
         }
         return lines.isEmpty() && mark.equals("= ") ? "0\n" : lines;
-    }
-
-    @Test
-    void aControllerWithAnotherKeyIsLeftToJavaWithThePipedScript() throws Exception {
-        bash("sinfo; sed -zi '4s/^..../AAAA/' .local/state/stoker/slurm/*");
-        long starts = javaStarts();
-        assertThat(bash("cat job.sh | sbatch -Q -J once; squeue -hn once -o %r"))
-                .isEqualTo("JobHeldUser");
-        assertThat(javaStarts()).isEqualTo(starts + 1);
     }
 
     @Large

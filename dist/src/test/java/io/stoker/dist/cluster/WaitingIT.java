@@ -222,31 +222,6 @@ class WaitingIT {
     }
 
     @Test
-    void sbatchWaitsOverOneConnectionOfCurl() throws Exception {
-        String line =
-                """
-                . "$0"
-                slurm_connection() { url=$SERVER user=$(id -un) zone=UTC cache=unused; }
-                slurm_command sbatch "$1"
-                """;
-        var builder =
-                new ProcessBuilder(
-                        "bash",
-                        "-c",
-                        line,
-                        Path.of("../deploy/slurm-commands.sh").toAbsolutePath().toString(),
-                        script().toString());
-        builder.environment().put("SERVER", "http://127.0.0.1:" + proxy.getLocalPort());
-        Process sbatch = builder.directory(folder.toFile()).redirectErrorStream(true).start();
-
-        assertThat(sbatch.inputReader().readAllAsString()).matches("Submitted batch job \\d+\n");
-        assertThat(sbatch.waitFor()).isEqualTo(7);
-        // curl may ask once more before it is ended.
-        assertThat(requests()).isBetween(2L, 3L);
-        assertThat(connections).hasSize(1);
-    }
-
-    @Test
     void linesThatWorkersPrintWhileTheyStopAreShown() throws Exception {
         String id =
                 submit(

@@ -252,6 +252,26 @@ final class HouseRules {
                 .allowEmptyShould(true);
     }
 
+    /// The resident process runs verbs for other processes.
+    ArchRule verbsAskTheirSession() {
+        return noClasses()
+                .that()
+                .resideInAnyPackage(root + ".cli..", root + ".dist.verb.slurm")
+                .and()
+                .haveNameNotMatching(".*[.](Main|Caller[$].*|LocalTerminal)")
+                .should()
+                .accessTargetWhere(
+                        calls(
+                                Set.of(
+                                        "java.lang.System.getenv",
+                                        "java.lang.System.in",
+                                        "java.lang.System.out",
+                                        "java.lang.System.err",
+                                        "java.lang.Runtime.addShutdownHook")))
+                .as("a verb takes variables, streams and signals from its Session")
+                .allowEmptyShould(true);
+    }
+
     ArchRule periodicTasksSurviveExceptions() {
         String executor = "java.util.concurrent.Scheduled(ExecutorService|ThreadPoolExecutor)";
         return noClasses()

@@ -17,6 +17,7 @@ import io.stoker.model.event.Event;
 import io.stoker.model.pending.PendingReason;
 import io.stoker.model.worker.Order;
 import io.stoker.rules.offenders.OffendingWord;
+import io.stoker.rules.offenders.cli.ReadsOwnVariables;
 import io.stoker.rules.offenders.control.KeepsHashOrder;
 import io.stoker.rules.offenders.control.StartsThread;
 import io.stoker.rules.offenders.model.LooksUp;
@@ -97,6 +98,7 @@ class HouseRulesTest {
                         "no access(2) as a user",
                         _ -> UserFileRules.nothingChecksAsRootWhileItActsAsAUser(),
                         LooksAsRoot.class),
+                new Case("sessions", HouseRules::verbsAskTheirSession, ReadsOwnVariables.class),
                 new Case("walks", HouseRules::walksSurviveVanishedFiles, WalksFolder.class),
                 new Case(
                         "periodic tasks",

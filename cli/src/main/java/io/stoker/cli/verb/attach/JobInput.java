@@ -56,7 +56,7 @@ public final class JobInput {
             StokerClient client, String id, boolean detaches, Session session) {
         JobInput input = new JobInput(client, id, LocalTerminal.isInput(session));
         if (input.terminal && detaches) {
-            Runtime.getRuntime().addShutdownHook(new Thread(input::endTyping, "input"));
+            session.caller().onSignal(input::endTyping);
         }
         input.start(LocalTerminal.stream(session));
         return input;

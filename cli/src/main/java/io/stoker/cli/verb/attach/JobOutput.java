@@ -12,8 +12,6 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.interactive.Streams;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,15 +76,7 @@ public final class JobOutput {
         if (session.terminal().outInteractive()) {
             return Streams.Output.LOG;
         }
-        try {
-            return session.in() == System.in
-                            && Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2"))
-                            && !Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/null"))
-                    ? Streams.Output.MERGED
-                    : Streams.Output.APART;
-        } catch (IOException unknown) {
-            return Streams.Output.APART;
-        }
+        return session.caller().mergesOutputs() ? Streams.Output.MERGED : Streams.Output.APART;
     }
 
     /// Copies attempt after attempt.

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// This process's standard input, where it is a terminal. `stty` does the work, because native
 /// calls would slow the start of every command.
@@ -25,15 +26,15 @@ final class LocalTerminal implements AutoCloseable {
         this.saved = saved;
     }
 
-    /// {@return what standard input is, such as `/dev/pts/3`; empty when it is not this process's
-    /// own}
+    /// {@return what standard input is, such as `/dev/pts/3`; empty when it is no process's own}
     private static String input(Session session) {
-        if (session.in() != System.in) {
+        Optional<Path> link = session.caller().descriptor(0);
+        if (link.isEmpty()) {
             return "";
         }
         try {
             return switch (session.platform()) {
-                case LINUX -> Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString();
+                case LINUX -> Files.readSymbolicLink(link.get()).toString();
                 case MACOS -> output(List.of("/bin/sh", "-c", NAME_INPUT));
                 case WINDOWS ->
                         Terminal.isWindowsConsole(session.properties()) ? "/dev/console" : "";
@@ -54,7 +55,7 @@ final class LocalTerminal implements AutoCloseable {
             return inForeground(session);
         }
         try {
-            return session.in() == System.in
+            return session.caller().descriptor(0).isPresent()
                     ? !input(session).equals("/dev/null")
                     : session.in().available() > 0;
         } catch (IOException closed) {

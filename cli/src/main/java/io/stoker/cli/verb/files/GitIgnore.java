@@ -24,6 +24,7 @@ final class GitIgnore implements ArchiveWriter.Filter {
     private record Rules(Path folder, IgnoreNode node) {}
 
     private final Path root;
+    private final Git git;
     private final TreeSet<String> tracked = new TreeSet<>();
 
     /// Those of outer folders first: the last rule that matches decides.
@@ -34,7 +35,8 @@ final class GitIgnore implements ArchiveWriter.Filter {
     /// The last ignored folder that was entered for its tracked files.
     private @Nullable Path ignoredFolder;
 
-    GitIgnore(Path root) throws IOException {
+    GitIgnore(Path root, Git git) throws IOException {
+        this.git = git;
         this.root = root;
         Path top = root;
         while (top != null && !Files.exists(top.resolve(".git"))) {
@@ -61,7 +63,7 @@ final class GitIgnore implements ArchiveWriter.Filter {
                 .filter(list -> !list.isEmpty())
                 .ifPresent(list -> tracked.addAll(List.of(list.split("\0"))));
         ignoresCase = git("config", "--bool", "core.ignoreCase").equals(Optional.of("true"));
-        String config = System.getenv().getOrDefault("XDG_CONFIG_HOME", "");
+        String config = git.environment().getOrDefault("XDG_CONFIG_HOME", "");
         String usual = (config.isEmpty() ? "~/.config" : config) + "/git/ignore";
         Optional<String> excludes =
                 git("config", "--path", "--default", usual, "core.excludesFile");
@@ -76,7 +78,7 @@ final class GitIgnore implements ArchiveWriter.Filter {
     }
 
     private Optional<String> git(String... words) {
-        return GitSelection.git(root, words).map(String::stripTrailing);
+        return git.run(root, words).map(String::stripTrailing);
     }
 
     @Override

@@ -1,22 +1,17 @@
 package io.stoker.cli.verb.files;
 
-import io.stoker.model.edge.ProcessTimeout;
 import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveWriter;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -24,14 +19,13 @@ import java.util.TreeMap;
 /// track. Each repository in it has its own rules.
 final class GitSelection implements ArchiveWriter.Filter {
 
-    private static final Duration GIT_TIMEOUT = Duration.ofMinutes(2);
-    private static final int MAX_LIST_BYTES = 64 << 20;
     private static final int MAX_NAMED = 5;
     private static final int MAX_CREDENTIALS_NAMED = 20;
 
     private record Repository(String prefix, GitIgnore filter) {}
 
     private final Path root;
+    private final Git git;
 
     /// The innermost first: the rules of a repository end where another begins.
     private final Deque<Repository> repositories = new ArrayDeque<>();
@@ -41,10 +35,11 @@ final class GitSelection implements ArchiveWriter.Filter {
     private final CredentialFiles credentials;
     private final Set<String> leftOutCredentials = new LinkedHashSet<>();
 
-    GitSelection(Path root) throws IOException {
+    GitSelection(Path root, Git git) throws IOException {
+        this.git = git;
         this.root = root;
         credentials = new CredentialFiles(root);
-        repositories.push(new Repository("", new GitIgnore(root)));
+        repositories.push(new Repository("", new GitIgnore(root, git)));
     }
 
     @Override
@@ -73,7 +68,7 @@ final class GitSelection implements ArchiveWriter.Filter {
             return false;
         }
         if (folder && Files.exists(root.resolve(path).resolve(".git"))) {
-            repositories.push(new Repository(path + "/", new GitIgnore(root.resolve(path))));
+            repositories.push(new Repository(path + "/", new GitIgnore(root.resolve(path), git)));
         }
         return true;
     }
@@ -104,42 +99,23 @@ final class GitSelection implements ArchiveWriter.Filter {
 
     /// {@return the variables that name a folder's commit; none unless that commit holds the
     /// folder}
-    static Map<String, String> commitVariables(Path folder) {
+    static Map<String, String> commitVariables(Path folder, Git git) {
         Map<String, String> variables = new TreeMap<>();
-        git(folder, "rev-parse", "HEAD", "HEAD:./")
+        git.run(folder, "rev-parse", "HEAD", "HEAD:./")
                 .flatMap(ids -> ids.lines().findFirst())
                 .ifPresent(commit -> {
                     boolean clean =
-                            git(folder, "status", "--porcelain", "--untracked-files=normal", ".")
+                            git.run(
+                                            folder,
+                                            "status",
+                                            "--porcelain",
+                                            "--untracked-files=normal",
+                                            ".")
                                     .filter(String::isEmpty)
                                     .isPresent();
                     variables.put(JobFiles.GIT_COMMIT, commit);
                     variables.put(JobFiles.GIT_DIRTY, clean ? "0" : "1");
                 });
         return variables;
-    }
-
-    /// {@return what `git` prints; empty if it fails or is not installed}
-    static Optional<String> git(Path folder, String... words) {
-        List<String> argv = new ArrayList<>(List.of("git", "-C", folder.toString()));
-        argv.addAll(List.of("--no-optional-locks", "-c", "core.fsmonitor="));
-        argv.addAll(List.of(words));
-        var command = new ProcessBuilder(argv).redirectError(ProcessBuilder.Redirect.DISCARD);
-        // Inside a hook these name one repository for all folders.
-        command.environment()
-                .keySet()
-                .removeAll(List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
-        try {
-            Process git = ProcessTimeout.start(command, GIT_TIMEOUT);
-            byte[] list;
-            try (InputStream out = git.getInputStream()) {
-                list = out.readNBytes(MAX_LIST_BYTES);
-            }
-            return git.onExit().join().exitValue() == 0 && list.length < MAX_LIST_BYTES
-                    ? Optional.of(new String(list, StandardCharsets.UTF_8))
-                    : Optional.empty();
-        } catch (IOException noGit) {
-            return Optional.empty();
-        }
     }
 }

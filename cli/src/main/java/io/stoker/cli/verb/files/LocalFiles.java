@@ -164,7 +164,10 @@ public final class LocalFiles {
                 // A commit that changes none of its files must not restart a service's replicas.
                 if (!file.at("kind").equals(Json.of("Service"))) {
                     commits.computeIfAbsent(
-                                    session.path(upload.get()), GitSelection::commitVariables)
+                                    session.path(upload.get()),
+                                    folder ->
+                                            GitSelection.commitVariables(
+                                                    folder, new Git(session.environment())))
                             .forEach((name, value) ->
                                     job.put(
                                             "env",
@@ -249,11 +252,12 @@ public final class LocalFiles {
             Path folder = session.path(name).toRealPath();
             if (client.isEmpty()) {
                 if (checksFolders) {
-                    FolderUpload.check(folder, new GitSelection(folder));
+                    FolderUpload.check(
+                            folder, new GitSelection(folder, new Git(session.environment())));
                 }
                 return "0".repeat(64);
             }
-            var selection = new GitSelection(folder);
+            var selection = new GitSelection(folder, new Git(session.environment()));
             var upload =
                     new FolderUpload(
                             () -> client.get().upload(user),

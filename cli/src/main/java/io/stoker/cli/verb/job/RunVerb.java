@@ -237,7 +237,7 @@ public final class RunVerb extends NamedVerb {
                     }
                 };
         if (cancels) {
-            Runtime.getRuntime().addShutdownHook(new Thread(cancel, "cancel"));
+            session.caller().onSignal(cancel);
         }
         return over;
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GitIgnoreTest {
+    private static final Git GIT = new Git(System.getenv());
     private static final List<String> NAMES = List.of("a", "b", "a.log", "b1", "#c", "d e");
     private static final List<String> PARTS =
             List.of(
@@ -73,7 +74,7 @@ class GitIgnoreTest {
                         folder.resolve(file),
                         all.getLast() + (file.equals(".gitignore") ? "!/a\n" : ""));
             }
-            var ignore = new GitSelection(root);
+            var ignore = new GitSelection(root, GIT);
             List<String> files = new ArrayList<>();
             new ArchiveWriter(
                             OutputStream.nullOutputStream(),
@@ -105,13 +106,13 @@ class GitIgnoreTest {
                 """;
         shell(script);
         Path root = folder.resolve("tree");
-        var selection = new GitSelection(root);
+        var selection = new GitSelection(root, GIT);
 
         assertThat(sent(root, selection))
                 .containsExactly(".gitignore", ".gitmodules", "a.py", "lib", "lib/model.json");
         assertThat(selection.leftOut().getFirst()).contains("a.json, a.swp, caf", "secret");
         shell("touch \"tree/$(printf 'caf\\351')\"");
-        assertThatThrownBy(() -> sent(root, new GitSelection(root)))
+        assertThatThrownBy(() -> sent(root, new GitSelection(root, GIT)))
                 .hasMessageContaining("expected a name in UTF-8");
     }
 
@@ -155,13 +156,13 @@ class GitIgnoreTest {
         git(root, "add", "-f", "kept.log");
         git(root.resolve("lib"), "init", "-q", "--separate-git-dir", folder + "/lib.git");
         Files.writeString(folder.resolve("lib.git/info/exclude"), "local\n");
-        var selection = new GitSelection(root);
+        var selection = new GitSelection(root, GIT);
 
         assertThat(sent(root, selection))
                 .containsExactly(
                         ".gitignore", "kept.log", "lib", "lib/data", "lib/data/loader.py", "logs");
         assertThat(selection.leftOut().getFirst()).endsWith("data/, lib/local, logs/old.log");
-        assertThat(new GitSelection(root.resolve("data")).includes("set", false)).isTrue();
+        assertThat(new GitSelection(root.resolve("data"), GIT).includes("set", false)).isTrue();
     }
 
     @Test
@@ -174,9 +175,9 @@ class GitIgnoreTest {
                 """);
         Path data = folder.resolve("data");
 
-        assertThat(sent(folder, new GitSelection(folder)))
+        assertThat(sent(folder, new GitSelection(folder, GIT)))
                 .containsExactly(".gitignore", "data", "data/a", "data/a/kept", "z");
-        assertThat(sent(data, new GitSelection(data))).containsExactly("a", "a/kept");
+        assertThat(sent(data, new GitSelection(data, GIT))).containsExactly("a", "a/kept");
     }
 
     @Test
@@ -191,7 +192,7 @@ class GitIgnoreTest {
                 expected.add(cells[1]);
             }
         }
-        var selection = new GitSelection(folder);
+        var selection = new GitSelection(folder, GIT);
 
         assertThat(sent(folder, selection))
                 .filteredOn(path -> Files.isRegularFile(folder.resolve(path)))
@@ -211,7 +212,7 @@ class GitIgnoreTest {
                 git add -f .env; git -C lib add -f .netrc; ln -s /shared/keys id_rsa
                 """);
 
-        assertThat(sent(folder, new GitSelection(folder)))
+        assertThat(sent(folder, new GitSelection(folder, GIT)))
                 .containsExactly(".env", "id_rsa", "lib", "lib/.netrc");
     }
 

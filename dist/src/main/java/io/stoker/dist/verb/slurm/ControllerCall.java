@@ -5,6 +5,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.SessionBuilder;
+import io.stoker.cli.output.LocalZone;
 import io.stoker.cli.verb.job.EstimateVerb;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.JobWatch;
@@ -25,14 +26,12 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// Sends the words of one of Slurm's commands to the controller, and prints its answer.
-/// `slurm-commands.sh` does the same without Java, and hands over what it cannot finish.
 final class ControllerCall {
     private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
@@ -50,10 +49,10 @@ final class ControllerCall {
         this.words = words;
         words.forEach(word -> add("word", word));
         add("directory", session.workingDirectory());
-        add("zone", ZoneId.systemDefault().getId());
+        add("zone", LocalZone.id());
         add("terminal", session.terminal().errInteractive());
-        add("merged", session.properties().containsKey("stoker.slurm.merged"));
-        add("key", session.properties().getOrDefault("stoker.slurm.key", ServerClient.newKey()));
+        add("merged", session.caller().mergesOutputs());
+        add("key", ServerClient.newKey());
         Umask.addOwn(session.environment())
                 .forEach((variable, value) -> {
                     if (name.equals("sbatch") || SlurmOptions.reads(name, variable)) {
@@ -68,13 +67,8 @@ final class ControllerCall {
     }
 
     /// {@return the exit code}
-    int run(ConnectionCache cache) throws IOException, Misuse {
-        String submitted = session.properties().get("stoker.slurm.submitted");
-        if (submitted != null) {
-            return await(submitted);
-        }
+    int run() throws IOException, Misuse {
         SlurmWire reply = ask();
-        cache.write(client.connection());
         while (true) {
             switch (reply.next()) {
                 case EXIT -> {
@@ -171,9 +165,8 @@ final class ControllerCall {
     }
 
     private SubmittedFile read(String file) throws Misuse {
-        // A pipe that the launcher has read comes in again.
-        boolean piped = file.equals("-") || session.properties().containsKey("stoker.slurm.piped");
-        try (InputStream in = piped ? session.in() : Files.newInputStream(session.path(file))) {
+        try (InputStream in =
+                file.equals("-") ? session.in() : Files.newInputStream(session.path(file))) {
             byte[] bytes = in.readNBytes(MAX_SCRIPT_BYTES);
             if (bytes.length > SlurmScript.MAX_BYTES) {
                 throw new Misuse(

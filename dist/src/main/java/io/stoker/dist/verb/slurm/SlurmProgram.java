@@ -127,8 +127,7 @@ final class SlurmProgram {
             session.out().print(local.get());
             return ExitCode.OK;
         }
-        return new ControllerCall(session, Servers.client(arguments, session), name, words)
-                .run(new ConnectionCache(arguments, session));
+        return new ControllerCall(session, Servers.client(arguments, session), name, words).run();
     }
 
     /// Outside a job, `srun` is a batch job of one step: what it asks for is the job's size too.
