@@ -34,7 +34,16 @@ final class Installation implements AutoCloseable {
                                 Files.createFile(folder.resolve("starts")),
                                 System.getProperty("java.home"),
                                 System.getProperty("java.class.path")));
-        Files.writeString(folder.resolve("current/lib.list"), "classes.jar\n");
+        if (System.getProperty("stoker.test.java") instanceof String arguments) {
+            // The checkout's build is current, and its start-up cache saves most of each start.
+            for (String name : List.of("lib", "lib.list", "verbs.aot")) {
+                Files.createSymbolicLink(
+                        folder.resolve("current").resolve(name),
+                        Path.of(arguments).resolveSibling(name));
+            }
+        } else {
+            Files.writeString(folder.resolve("current/lib.list"), "classes.jar\n");
+        }
         variables.put("HOME", folder.toString());
         variables.put("XDG_RUNTIME_DIR", folder.toString());
         variables.put("PATH", bin + ":" + System.getenv("PATH"));

@@ -78,8 +78,8 @@ class ResidentIT {
                                         Pattern.compile("(stoker |^|\\| )" + verb + "\\b")
                                                 .asPredicate()));
         var softly = new SoftAssertions();
+        warm();
         for (String call : calls) {
-            warm();
             String own = outcome(call, "first", "off");
             long starts = installed.javaStarts();
             softly.assertThat(outcome(call, "other", "")).as(call).isEqualTo(own);

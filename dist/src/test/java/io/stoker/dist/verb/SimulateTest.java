@@ -49,7 +49,6 @@ class SimulateTest {
                 .contains(
                         "experiment",
                         "seed",
-                        "stateHash",
                         "jobsSubmitted",
                         "jobsCompleted",
                         "jobsUnplaced",
@@ -78,6 +77,7 @@ class SimulateTest {
                         "energyKwh",
                         "costDollars",
                         "invariantViolations");
+        assertThat(result.fields()).doesNotContainKey("stateHash");
         assertThat(result.at("jobsSubmitted").whole()).isEqualTo(40);
         assertThat(result.at("waitSeconds").fields().keySet())
                 .containsExactly("mean", "p50", "p90", "p95", "p99");
@@ -85,10 +85,10 @@ class SimulateTest {
 
     @Test
     void sameSeedGivesSameStateAndAnotherSeedAnother() {
-        String first = json().at("stateHash").text();
+        String first = json("--hash").at("stateHash").text();
 
-        assertThat(json().at("stateHash").text()).isEqualTo(first);
-        assertThat(json("--seed", "7").at("stateHash").text()).isNotEqualTo(first);
+        assertThat(json("--hash").at("stateHash").text()).isEqualTo(first);
+        assertThat(json("--hash", "--seed", "7").at("stateHash").text()).isNotEqualTo(first);
         assertThat(json("--set", "workload.jobs=41").at("jobsSubmitted").whole()).isEqualTo(41);
     }
 

@@ -100,6 +100,8 @@ public final class SimulateVerb extends NamedVerb {
                 "Save the simulation to --out at this wall-clock interval, such as 5m.",
                 "--checkpoint-every");
         Options.flag(spec, "Resume the interrupted run in --out.", "--resume");
+        Options.flag(
+                spec, "Print a hash of the last state, as --out does, to compare runs.", "--hash");
         declareFit(spec);
         Options.output(spec);
         Options.flag(spec, "No progress bar.", "-q", "--quiet");
@@ -127,7 +129,10 @@ public final class SimulateVerb extends NamedVerb {
             Keeping keeping = keeping(arguments);
             Result result =
                     out.map(folder -> Simulation.record(experiment, listener, folder, keeping))
-                            .orElseGet(() -> Simulation.run(experiment, listener));
+                            .orElseGet(() ->
+                                    arguments.has("--hash")
+                                            ? Simulation.run(experiment, listener)
+                                            : Simulation.measure(experiment, listener));
             if (bar) {
                 session.rawErr().print("\r\u001b[K");
             }
@@ -288,8 +293,7 @@ public final class SimulateVerb extends NamedVerb {
                         session.ink().bold(result.experiment())
                                 + "  seed "
                                 + result.seed()
-                                + "  "
-                                + result.stateLabel());
+                                + ("  " + result.stateLabel()).stripTrailing());
         result.numbers()
                 .forEach((name, value) -> {
                     if (value.isPresent()

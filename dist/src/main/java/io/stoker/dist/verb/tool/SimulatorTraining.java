@@ -1,13 +1,13 @@
 package io.stoker.dist.verb.tool;
 
+import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
-import io.stoker.simulator.edge.experiment.Experiments;
-import io.stoker.simulator.edge.experiment.Simulation;
-import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.cli.core.Session;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Random;
 
 /// Runs a few short experiments, so that the launcher can record which methods a simulation runs
 /// often, and how: the next one need not find out first.
@@ -20,7 +20,7 @@ final class SimulatorTraining {
             List.of(
                     """
                     cluster: {nodes: 1250, gpus: 8, type: H100}
-                    workload: {generate: poisson, jobs: 40000, jobsPerMinute: 900, meanDuration: 600s}
+                    workload: {trace: jobs.csv}
                     """,
                     """
                     cluster: {nodes: 32, gpus: 8, type: H100}
@@ -38,13 +38,34 @@ final class SimulatorTraining {
 
     private SimulatorTraining() {}
 
-    static int run() {
-        Experiments experiments = new Experiments(new TraceFolder(Optional.empty(), Path.of("")));
-        for (String text : EXPERIMENTS) {
-            Simulation.run(
-                    experiments.parse("training", text, "training", Path.of(""), Map.of()),
-                    _ -> {});
+    static int run(CommandTree tree, Session session) throws IOException {
+        Path folder = Files.createTempDirectory("stoker-training");
+        Path trace = Files.writeString(folder.resolve("jobs.csv"), trace());
+        Path file = folder.resolve("experiment.yaml");
+        try {
+            int worst = ExitCode.OK;
+            for (int i = 0; i < EXPERIMENTS.size(); i++) {
+                Files.writeString(file, EXPERIMENTS.get(i));
+                List<String> words =
+                        List.of("simulate", file.toString(), "-o", i == 0 ? "json" : "table");
+                worst = Math.max(worst, tree.run(words, session));
+            }
+            return worst;
+        } finally {
+            Files.deleteIfExists(file);
+            Files.delete(trace);
+            Files.delete(folder);
         }
-        return ExitCode.OK;
+    }
+
+    /// {@return 900 jobs a minute, of 10 minutes on average}
+    private static String trace() {
+        var rows = new StringBuilder("submit_s,gpus,duration_s\n");
+        var draws = new Random(1);
+        for (int i = 0; i < 40_000; i++) {
+            rows.append(i / 15).append(",1,").append(1 + (int) (600 * draws.nextExponential()));
+            rows.append('\n');
+        }
+        return rows.toString();
     }
 }

@@ -51,7 +51,7 @@ public final class TrainVerb extends NamedVerb {
             return AgentTraining.agent(session);
         }
         if (arguments.positionals().contains("simulator")) {
-            return SimulatorTraining.run();
+            return SimulatorTraining.run(new CommandTree(verbs.get()), session);
         }
         if (arguments.positionals().contains("answers")) {
             return CannedController.run(session);

@@ -56,7 +56,9 @@ public record Result(
     public String stateLabel() {
         return interrupted
                 ? "interrupted"
-                : "state " + stateHash.substring(0, Math.min(12, stateHash.length()));
+                : stateHash.isEmpty()
+                        ? ""
+                        : "state " + stateHash.substring(0, Math.min(12, stateHash.length()));
     }
 
     public double eventsPerSecond() {

@@ -31,7 +31,9 @@ public final class ResultFiles {
         root.put("experiment", result.experiment());
         root.put("engine", result.engine());
         root.put("seed", result.seed());
-        root.put("stateHash", result.stateHash());
+        if (!result.stateHash().isEmpty()) {
+            root.put("stateHash", result.stateHash());
+        }
         result.numbers()
                 .forEach((name, value) -> {
                     ObjectNode place = root;

@@ -31,11 +31,13 @@ public final class Cells {
     private static final Pattern ABSENT =
             Pattern.compile("(?i)|-|unknown|none|null|\\(null\\)|nan|nat|n/?a|\\\\N");
 
+    private static final int MAX_LONG_DIGITS = 18;
+
     private Cells() {}
 
     /// {@return whether a cell says that it has no value}
     public static boolean isAbsent(String text) {
-        return ABSENT.matcher(text).matches();
+        return !isDigits(text) && ABSENT.matcher(text).matches();
     }
 
     /// {@return the number in a cell}
@@ -43,6 +45,9 @@ public final class Cells {
     /// @param decimalComma whether `1,500` is certain to mean 1.5; else it could mean 1500, and is
     ///   refused
     public static Optional<BigDecimal> number(String text, boolean decimalComma) {
+        if (isDigits(text)) {
+            return Optional.of(BigDecimal.valueOf(Long.parseLong(text)));
+        }
         if (NUMBER.matcher(text).matches()) {
             return !decimalComma && mayBeThousands(text)
                     ? Optional.empty()
@@ -54,6 +59,16 @@ public final class Cells {
                 : Optional.empty();
     }
 
+    /// Most cells of a trace are such, and a pattern costs them more than all other reading.
+    private static boolean isDigits(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= MAX_LONG_DIGITS;
+    }
+
     static boolean mayBeThousands(String text) {
         return THOUSANDS.matcher(text).matches();
     }
@@ -61,6 +76,9 @@ public final class Cells {
     /// {@return epoch milliseconds of an ISO 8601 time, with `T` or a space and in UTC unless it
     /// has a zone, or of seconds since 1970}
     public static long time(String column, String text) {
+        if (isDigits(text) && (text.length() == 9 || text.length() == 10)) {
+            return Long.parseLong(text) * 1_000;
+        }
         Matcher time = TIME.matcher(text);
         try {
             if (time.matches()) {
@@ -82,10 +100,7 @@ public final class Cells {
         } catch (DateTimeException noSuchDay) {
             throw notATime(column, text);
         }
-        if (!text.matches("\\d{9,10}")) {
-            throw notATime(column, text);
-        }
-        return Long.parseLong(text) * 1_000;
+        throw notATime(column, text);
     }
 
     static IllegalArgumentException notATime(String column, String text) {

@@ -80,7 +80,7 @@ final class CsvRows {
         @Override
         public long number(String column, long least, long most) {
             return exact(column)
-                    .filter(value -> value.stripTrailingZeros().scale() <= 0)
+                    .filter(value -> value.scale() <= 0 || value.stripTrailingZeros().scale() <= 0)
                     .filter(value ->
                             value.compareTo(BigDecimal.valueOf(least)) >= 0
                                     && value.compareTo(BigDecimal.valueOf(most)) <= 0)

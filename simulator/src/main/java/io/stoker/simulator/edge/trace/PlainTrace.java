@@ -142,9 +142,7 @@ public final class PlainTrace {
                 (int) row.number("workers", 1, JobSpec.MAX_WORKERS),
                 count,
                 milli,
-                Arrays.stream(row.text("gpu_type").split("\\|"))
-                        .filter(type -> !type.isEmpty())
-                        .toList(),
+                types(row.text("gpu_type")),
                 millis(row, "duration_s"),
                 priority(priority)
                         .orElseThrow(() ->
@@ -155,6 +153,12 @@ public final class PlainTrace {
                 user.isEmpty() ? user : JobSpec.requireText("user", user, 64),
                 expected.isEmpty() ? 0 : millis(row, "expected_s"),
                 details(row));
+    }
+
+    private static List<String> types(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Arrays.stream(text.split("\\|")).filter(type -> !type.isEmpty()).toList();
     }
 
     private static Stream<String> details(PlainRow row) {
