@@ -7,31 +7,37 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Gives back the heap that a burst of work has left, once the burst is over. The serial collector
-/// shrinks the heap only in a full collection, which it puts off while the heap may grow.
+/// Gives back the heap that a burst of work has left, once the burst is over. The collectors shrink
+/// the heap only after marking all of it, which they put off while the heap may grow.
 public final class IdleHeap {
 
-    private static final long PAUSE_SECONDS = 3;
+    /// A larger state would stop the process for too long.
+    private static final long MAX_USED_BYTES = 256 << 20;
+
     private static final long MIN_GROWTH_BYTES = 4 << 20;
 
     private final LongSupplier size;
+    private final LongSupplier used;
     private final LongSupplier collections;
     private final Runnable collect;
     private long sizeAfterCollection;
     private long seenCollections;
 
-    IdleHeap(LongSupplier size, LongSupplier collections, Runnable collect) {
+    IdleHeap(LongSupplier size, LongSupplier used, LongSupplier collections, Runnable collect) {
+        this.used = used;
         this.size = size;
         this.collections = collections;
         this.collect = collect;
         this.sizeAfterCollection = size.getAsLong();
     }
 
-    /// Only for a process without a controller, whose large state would take long to collect.
-    public static void watchThisProcess() {
+    /// @param quietSeconds how long the process must have been idle
+    public static void watchThisProcess(long quietSeconds) {
+        Runtime runtime = Runtime.getRuntime();
         var heap =
                 new IdleHeap(
-                        Runtime.getRuntime()::totalMemory,
+                        runtime::totalMemory,
+                        () -> runtime.totalMemory() - runtime.freeMemory(),
                         () ->
                                 ManagementFactory.getGarbageCollectorMXBeans().stream()
                                         .mapToLong(GarbageCollectorMXBean::getCollectionCount)
@@ -40,7 +46,7 @@ public final class IdleHeap {
         var timer =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().daemon().name("stoker-heap").factory());
-        Periodic.schedule(timer, heap::look, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
+        Periodic.schedule(timer, heap::look, quietSeconds, quietSeconds, TimeUnit.SECONDS);
     }
 
     /// Heartbeats alone cause a collection now and then.
@@ -49,6 +55,7 @@ public final class IdleHeap {
         seenCollections = collections.getAsLong();
         long growth = size.getAsLong() - sizeAfterCollection;
         if (seenCollections - before <= 1
+                && used.getAsLong() <= MAX_USED_BYTES
                 && growth > Math.max(MIN_GROWTH_BYTES, sizeAfterCollection / 4)) {
             collect.run();
             sizeAfterCollection = size.getAsLong();

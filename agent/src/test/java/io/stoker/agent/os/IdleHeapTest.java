@@ -13,6 +13,7 @@ class IdleHeapTest {
     private final IdleHeap heap =
             new IdleHeap(
                     () -> mib << 20,
+                    () -> liveMib << 20,
                     () -> collections,
                     () -> {
                         full++;
@@ -32,6 +33,14 @@ class IdleHeapTest {
         heap.look();
         heap.look();
         assertThat(full).isOne();
+    }
+
+    @Test
+    void aLargeStateIsLeftAlone() {
+        mib = 2_000;
+        liveMib = 300;
+        heap.look();
+        assertThat(full).isZero();
     }
 
     @Test

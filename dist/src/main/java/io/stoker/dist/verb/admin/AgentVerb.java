@@ -77,7 +77,7 @@ public final class AgentVerb extends NamedVerb {
         }
         LocalController.of(settings, arguments, session).ifPresent(local -> local.admit(settings));
         AgentProcess agent = AgentProcess.start(settings, arguments.text("--join"));
-        IdleHeap.watchThisProcess();
+        IdleHeap.watchThisProcess(3);
         session.out().println(agent.offers());
         session.out().println("  controller  " + agent.controller());
         session.out().println("  data        " + settings.dataDirectory().resolve("agent"));

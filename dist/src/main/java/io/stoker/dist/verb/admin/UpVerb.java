@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.admin;
 
+import io.stoker.agent.os.IdleHeap;
 import io.stoker.chaos.journal.Group;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
@@ -208,6 +209,7 @@ public record UpVerb(Kind kind) implements Verb {
                     monitoring.ifPresent(DemoMonitoring::close);
                     process.close();
                 };
+        IdleHeap.watchThisProcess(20);
         greet(process, plan, log, session);
         monitoring.ifPresent(servers ->
                 servers.start(

@@ -35,15 +35,18 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 
-/// `train controller | train agent`: runs a job on an agent that joins over TLS, so that the
+/// `train controller | train agent`: runs jobs on an agent that joins over TLS, so that the
 /// launcher can record the agent's classes. The controller is another process, because Java loads
 /// every recorded class at each start, and a killed agent must be back before its lease ends.
 final class AgentTraining {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /// Enough tasks for the methods of a launch to leave a profile behind.
+    private static final String ARRAY = "{\"gpus\":1,\"run\":[\"true\"],\"array\":\"1-200\"}";
+
     private AgentTraining() {}
 
-    /// Prints a join token, and exits when a job has ended.
+    /// Prints a join token, and exits when the jobs have ended.
     static int controller(Session session) throws IOException {
         Path data = Files.createTempDirectory("stoker-train-");
         Settings settings =
@@ -61,8 +64,9 @@ final class AgentTraining {
                             session::say);
             session.out().println(joinToken(process, data).word());
             client.post("/api/v1/jobs", JsonReader.read("{\"gpus\":1,\"run\":\"echo; sleep 2\"}"));
+            client.post("/api/v1/jobs", JsonReader.read(ARRAY));
             long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (!JobStates.ended(new StokerClient(client).jobs().get("1").value())) {
+            while (!JobStates.ended(new StokerClient(client).jobs().get("2").value())) {
                 // A write fails once the agent has exited.
                 session.rawOut().println();
                 if (session.rawOut().checkError() || System.nanoTime() - deadline > 0) {
