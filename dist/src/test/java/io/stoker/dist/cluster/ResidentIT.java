@@ -80,9 +80,9 @@ class ResidentIT {
         var softly = new SoftAssertions();
         warm();
         for (String call : calls) {
-            String own = outcome(call, "first", "off");
+            String own = outcome(call, "way1", "off");
             long starts = installed.javaStarts();
-            softly.assertThat(outcome(call, "other", "")).as(call).isEqualTo(own);
+            softly.assertThat(outcome(call, "way2", "")).as(call).isEqualTo(own);
             softly.assertThat(installed.javaStarts() - starts)
                     .as(call)
                     .isEqualTo(call.contains("<(") ? 1 : 0);
@@ -107,7 +107,6 @@ class ResidentIT {
                                 .formatted(name, resident, parts[0], parts[1]));
         return code
                 + bash("tail -n +1 out err effect | cat -v")
-                        .replace(name, "W")
                         .replaceAll("\\d[\\w.:]*", "#")
                         .replaceAll("[# ]+", " ");
     }
