@@ -28,10 +28,12 @@ public final class BoundedPattern {
             Pattern.compile("[\\x{1C80}-\\x{1C88}]|-\\\\?[^\\x00-\\x{1C7F}]|\\\\x\\{");
 
     private final Pattern pattern;
+    private final RequiredWords required;
     private long steps;
 
     private BoundedPattern(Pattern pattern) {
         this.pattern = pattern;
+        this.required = RequiredWords.of(pattern.pattern());
     }
 
     /// {@return the pattern}
@@ -81,14 +83,13 @@ public final class BoundedPattern {
 
     /// {@return whether a line has the pattern in it}
     public boolean foundIn(String text) {
-        return in(text).find();
+        return find(text).isPresent();
     }
 
     /// {@return what its named groups hold at its first place in a line; nothing when it has none}
     public SortedMap<String, String> groupsIn(String text) {
         SortedMap<String, String> groups = new TreeMap<>();
-        Matcher matcher = in(text);
-        if (matcher.find()) {
+        if (find(text).orElse(null) instanceof Matcher matcher) {
             for (String name : pattern.namedGroups().keySet()) {
                 Optional.ofNullable(matcher.group(name)).ifPresent(held -> groups.put(name, held));
             }
@@ -101,9 +102,13 @@ public final class BoundedPattern {
         return steps;
     }
 
-    private Matcher in(String text) {
-        int end = Math.min(text.length(), LONGEST_TEXT);
-        steps += (end + 1L) * pattern.programSize();
-        return pattern.matcher(text.substring(0, end));
+    private Optional<Matcher> find(String text) {
+        String seen = text.substring(0, Math.min(text.length(), LONGEST_TEXT));
+        if (!required.mayBeIn(seen)) {
+            steps += (seen.length() + 1L) * required.words().size();
+            return Optional.empty();
+        }
+        steps += (seen.length() + 1L) * pattern.programSize();
+        return Optional.of(pattern.matcher(seen)).filter(Matcher::find);
     }
 }
