@@ -33,6 +33,7 @@ public final class TunnelDesk implements AutoCloseable {
     private final WorkerAccess workers;
     private final ResultDesk results;
     private final IdleWatch idle;
+    private final Listeners listeners;
     private final Set<Frames> open = ConcurrentHashMap.newKeySet();
     private final Set<ByteString> served = ConcurrentHashMap.newKeySet();
 
@@ -45,6 +46,7 @@ public final class TunnelDesk implements AutoCloseable {
             Consumer<WorkerKey> endIdle) {
         this.workers = workers;
         this.results = results;
+        this.listeners = new Listeners(key -> workers.processes(key));
         this.idle = new IdleWatch(workers, meters, endIdle);
         Periodic.schedule(timer, idle::look, 1, 1, TimeUnit.SECONDS);
     }
@@ -102,7 +104,8 @@ public final class TunnelDesk implements AutoCloseable {
                                 Frames.Type.EXIT,
                                 workers.outputs().delete(key, request.getArgument()).toString());
                 case "port" ->
-                        new PortForward(workers, key, frames, used).run(request.getArgument());
+                        new PortForward(workers, listeners, key, frames, used)
+                                .run(request.getArgument());
                 default ->
                         throw new IOException(
                                 "this node's agent is too old for " + request.getKind());

@@ -1,0 +1,57 @@
+package io.stoker.agent.tunnel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ProcessStat;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// This process is the worker.
+class ListenersTest {
+    private static final WorkerKey WORKER = new WorkerKey(7, 1, 0);
+    private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+
+    private final List<ProcessStat> own =
+            new ArrayList<>(ProcessStat.of(ProcessHandle.current().pid()).stream().toList());
+    private int searches;
+    private final Listeners listeners =
+            new Listeners(key -> {
+                searches++;
+                return key.equals(WORKER) ? own : List.of();
+            });
+
+    @Test
+    void searchesTheProcessesOnceForManyConnections() throws IOException {
+        try (var server = new ServerSocket(0, 1, LOOPBACK)) {
+            for (int connection = 0; connection < 20; connection++) {
+                assertThat(listeners.find(WORKER, server.getLocalPort())).isEqualTo(LOOPBACK);
+            }
+
+            assertThat(searches).isOne();
+            assertThatIOException()
+                    .isThrownBy(
+                            () -> listeners.find(new WorkerKey(8, 1, 0), server.getLocalPort()));
+        }
+    }
+
+    @Test
+    void refusesALaterListenerThatIsNotTheWorkers() throws IOException {
+        try (var first = new ServerSocket(0, 1, LOOPBACK)) {
+            int port = first.getLocalPort();
+            listeners.find(WORKER, port);
+            own.clear();
+
+            try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.2"))) {
+                assertThatIOException()
+                        .isThrownBy(() -> listeners.find(WORKER, port))
+                        .withMessageContaining("no process of this worker listens");
+            }
+        }
+    }
+}
