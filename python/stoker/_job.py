@@ -15,7 +15,7 @@ from . import _submission
 from ._archive import Receiver
 from ._curve import Curve, curve_of
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
-from ._log_groups import RankGroup
+from ._log_groups import JOINED, RankGroup
 from ._platform import local_name
 from ._result import Result, save
 from ._transport import Transport, pages, with_query
@@ -164,9 +164,12 @@ class Job:
         if role is not None:
             rank = role if rank is None else f"{role}.{rank}"
         status = self.status()
+        if status["tasks"] and not follow:
+            yield from (line for _, line in logs_of(self._transport, self.id, rank, attempt))
+            return
         if status["tasks"]:
             for row in self.tasks():
-                if row["attempt"] >= (attempt or 1) or follow and row["state"] in _ACTIVE:
+                if row["attempt"] >= (attempt or 1) or row["state"] in _ACTIVE:
                     lines = self._task(row).logs(follow, rank=rank, attempt=attempt)
                     yield from (f"[{row['name']}] {line}" for line in lines)
             return
@@ -187,7 +190,9 @@ class Job:
             if not later and status["state"] in _ACTIVE and status.get("attempt", last) < goal:
                 _pause(asked_at)
 
-    def _lines(self, attempt: int, rank: int | str | None, follow: bool) -> Iterator[str]:
+    def _lines(
+        self, attempt: int, rank: int | str | None, follow: bool, first_page: dict[str, Any] | None = None
+    ) -> Iterator[str]:
         groups = [RankGroup({"attempt": attempt, "rank": rank})]
         while groups:
             asked_at, moved = time.monotonic(), False
@@ -195,7 +200,7 @@ class Job:
                 # Only the first group waits, and not for ever while there are others.
                 longest = _GROUP_SECONDS if len(groups) > 1 else math.inf
                 wait = 0 if not follow else longest if group is groups[0] else _LOOK_SECONDS
-                page = self._page(group, wait)
+                page, first_page = first_page or self._page(group, wait), None
                 if page is None:
                     groups.remove(group)
                     continue
@@ -215,7 +220,7 @@ class Job:
         """Returns None for a group behind the job's last rank."""
         try:
             path = with_query(self._path + "/lines", group.query)
-            page: dict[str, Any] = self._transport.request("GET", path, wait=wait)
+            page: dict[str, Any] = self._transport.request("GET", path, wait=wait, headers=JOINED)
         except ApiError as refused:
             if group.first_rank and refused.code == "invalid_parameter":
                 return None
@@ -278,6 +283,25 @@ class Job:
         source = with_query(self._path + "/files", query)
         self._transport.tunnel(source, lambda tunnel: Receiver(tunnel).unpack(target))
         return target
+
+
+def logs_of(
+    transport: Transport, jobs: int | str, rank: int | str | None = None, attempt: int | None = None
+) -> Iterator[tuple[int, str]]:
+    """Yields the lines of an array or a workflow's run, each with the id of its job or array.
+
+    Only a long log takes requests of its own.
+    """
+    query = {"jobs": jobs, "rank": rank, "attempt": attempt}
+    while True:
+        reply = transport.request("GET", with_query("/api/v1/lines", query), headers=JOINED)
+        for item in reply["items"]:
+            page, label = item["page"], f"[{item['task']}] " if item["task"] else ""
+            lines = Job(transport, {"id": page["job"], "name": ""})._lines(page["attempt"], rank, False, page)
+            yield from ((item["job"], label + line) for line in lines)
+        if not reply["cursor"]:
+            return
+        query["cursor"] = reply["cursor"]
 
 
 class BestTask(Job):

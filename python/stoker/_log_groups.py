@@ -7,6 +7,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+JOINED = {"Stoker-Lines": "joined"}  # One item then holds many lines.
 _RANKS = 64
 _RECONNECT_SECONDS = 20
 _MAX_LINE_CHARS = 1 << 20
@@ -37,7 +38,8 @@ class RankGroup:
         self.query["cursor"] = page["cursor"]
         self._dropped += [one for one in page["missing"] if one.get("code") == "dropped"]
         for line in page["items"]:
-            text = self.unfinished.pop(line["rank"], "") + line["text"]
+            *whole, text = (self.unfinished.pop(line["rank"], "") + line["text"]).split("\n")
+            yield from whole
             if line["open"] and len(text) < _MAX_LINE_CHARS:
                 self.unfinished[line["rank"]] = text
             else:

@@ -94,9 +94,10 @@ class Transport:
         key: str = "",
         wait: float = 0,
         goal: str = "end",
+        headers: Mapping[str, str] | None = None,
     ) -> Any:
         """The controller holds a read for up to `wait` seconds, until its job reaches `goal` or has new lines."""
-        headers = {"Accept": "application/json"}
+        headers = {"Accept": "application/json", **(headers or {})}
         if wait > 0:
             headers["Stoker-Wait-Millis"] = str(int(1000 * min(wait, _WAIT_SECONDS)))
             headers["Stoker-Wait-For"] = goal

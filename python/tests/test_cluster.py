@@ -24,6 +24,7 @@ from unittest.mock import patch
 
 import stoker
 from stoker import _archive, _transport, _upload
+from stoker._log_groups import RankGroup
 
 LAUNCHER = os.environ["STOKER"]
 REPOSITORY = Path(__file__).resolve().parents[2]
@@ -129,6 +130,22 @@ class ClusterTest(unittest.TestCase):
             self.assertEqual(job.wait(), "COMPLETED")
         self.assertEqual(connects.call_count, 1)
         self.assertLessEqual(requests.call_count, 8, requests.call_args_list)
+
+    def test_the_logs_of_an_array_take_no_request_for_each_task(self) -> None:
+        array = self.client.submit(run="seq $STOKER_ARRAY_TASK_ID; printf end", array="1-6")
+        self.assertEqual(array.wait(60), "COMPLETED")
+        transport = self.client._transport
+        with patch.object(transport, "request", wraps=transport.request) as requests:
+            lines = list(array.logs())
+        expected = [f"[{array.id}_{task}] {text}" for task in range(1, 7) for text in [*range(1, task + 1), "end"]]
+        self.assertEqual((lines, requests.call_count), (expected, 2))
+
+    def test_a_long_log_arrives_in_few_items(self) -> None:
+        job = self.client.submit(run="seq 500000")
+        self.assertEqual(job.wait(60), "COMPLETED")
+        with patch.object(RankGroup, "lines", autospec=True, side_effect=RankGroup.lines) as pages:
+            self.assertTrue(list(job.logs()) == [str(number) for number in range(1, 500_001)])
+        self.assertLess(sum(len(call.args[1]["items"]) for call in pages.call_args_list), 1_000)
 
     def test_the_manual(self) -> None:
         Path("train.py").write_text(block("should_save"))

@@ -58,6 +58,11 @@ public record StokerClient(ServerClient connection) {
         return new Jobs(api("jobs"));
     }
 
+    /// @param joined whether an item may hold several lines, which costs far less
+    public Logs logs(boolean joined) {
+        return new Logs(api("jobs"), api("lines"), joined);
+    }
+
     /// {@return a tunnel that receives a folder for jobs of this user}
     public Frames upload(String user) {
         return connection.tunnel(api("uploads").with(Query.NONE.with("user", user)).path());

@@ -152,12 +152,30 @@ public record LogLineReads(Path workers, Predicate<WorkerKey> silent) {
                                 false);
                         return;
                     }
+                    end = joinedEnd(offset, block, from, end);
                     take(offset + from, block.slice(from, end - from), !ends);
                     from = end;
                 }
                 offset = gap.skip(offset + from);
             }
             finish(offset, offset < size);
+        }
+
+        /// {@return the end of the last line that goes with the one from `from` to `end`}
+        private int joinedEnd(long offset, ByteBuffer block, int from, int end) throws IOException {
+            if (!request.getJoined()
+                    || pattern.isPresent()
+                    || request.getTail() > 0
+                    || block.get(end - 1) != '\n') {
+                return end;
+            }
+            long room = Math.min(LONGEST_LINE, mostBytes - bytes);
+            long sameTime = times.sameTimeUntil(offset + end) - offset;
+            int last = Math.clamp(Math.min(from + room, sameTime), end, block.limit());
+            while (block.get(last - 1) != '\n') {
+                last--;
+            }
+            return last;
         }
 
         /// {@return how much of an unfinished line was taken}

@@ -102,6 +102,12 @@ final class WriteTimes implements AutoCloseable {
         return place < count ? entry(place).at() : otherwise;
     }
 
+    /// {@return the last offset that has the same time as this one}
+    long sameTimeUntil(long offset) throws IOException {
+        at(offset, 0);
+        return place < count ? entry(place).size() : Long.MAX_VALUE;
+    }
+
     /// {@return the offset before which everything had been written before this time}
     long offsetAt(long at) throws IOException {
         long first = first(entry -> entry.at() >= at);

@@ -116,6 +116,35 @@ class LogLineReadsTest {
     }
 
     @Test
+    void joinsTheWholeLinesOfOneTime() throws IOException {
+        print(1_000, "one\n\ntwo\nthr");
+        print(2_000, "ee\nfour\nfi");
+
+        assertThat(texts(reads.read(asked().setJoined(true).build())))
+                .containsExactly("1000 one\n\ntwo", "2000 three\nfour", "2000 fi");
+        assertThat(texts(reads.read(asked().setJoined(true).setTail(2).build())))
+                .containsExactly("2000 four", "2000 fi");
+        assertThat(texts(reads.read(asked().setJoined(true).setPattern("o$").build())))
+                .containsExactly("1000 two");
+    }
+
+    @Test
+    void aLongLogTakesOneMessageForEach64KiB() throws IOException {
+        String text = "0123456789\n".repeat(50_000) + "x".repeat(100_000) + "\nend\n";
+        print(1_000, text);
+
+        LogLines all = reads.read(asked().setJoined(true).build());
+
+        var read = new StringBuilder();
+        for (LogLines.Line line : all.getLinesList()) {
+            assertThat(line.getOffset()).isEqualTo(read.length());
+            read.append(line.getText().toStringUtf8()).append(line.getOpen() ? "" : "\n");
+        }
+        assertThat(read.toString()).isEqualTo(text);
+        assertThat(all.getLinesCount()).isLessThan(15);
+    }
+
+    @Test
     void breaksALineThatNeverEnds() throws IOException {
         print(1_000, "x".repeat(LogLineReads.LONGEST_LINE + 5) + "\nnext\n");
 

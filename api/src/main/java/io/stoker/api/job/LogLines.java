@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 @Doc(
         "Log lines of several ranks in the order of time. Ask again with `cursor` "
                 + "while `more` is true, and with `Stoker-Wait-Millis` to follow. `Accept: "
-                + "text/plain` gives text.")
+                + "text/plain` gives text. With `Stoker-Lines: joined`, one item may hold "
+                + "several lines of one rank and time, with line ends between them.")
 public record LogLines(
         String apiVersion,
         String kind,
@@ -28,6 +29,12 @@ public record LogLines(
         @Doc("with `Stoker-Wait-Millis`: whether `log-changes` will report the next output")
                 @Omitted
                 @Nullable Boolean watched) {
+
+    /// With the value [#JOINED] it asks for few large items. Controllers before 0.6.0 ignore a
+    /// header, but would refuse a query parameter.
+    public static final String HEADER = "Stoker-Lines";
+
+    public static final String JOINED = "joined";
 
     public record Line(
             int rank,

@@ -243,16 +243,22 @@ public final class ServerClient {
 
     /// {@return what `path` shows after a wait of at most `millis`, as [WaitHeaders] describes it}
     public Reply await(String path, String goal, long millis) {
+        return await(path, goal, millis, Map.of());
+    }
+
+    /// {@return what `path` shows to a request with these headers}
+    public Reply read(String path, Map<String, String> headers) {
+        return call("GET", path, "", "", "", headers);
+    }
+
+    /// {@return the same after a wait}
+    public Reply await(String path, String goal, long millis, Map<String, String> more) {
         long limit = servers.size() > 1 ? WAIT_MILLIS_OF_ONE : WAIT_MILLIS;
         String wait = Long.toString(Math.clamp(millis, 0, limit));
-        Reply reply =
-                call(
-                        "GET",
-                        path,
-                        "",
-                        "",
-                        "",
-                        Map.of(WaitHeaders.MILLIS, wait, WaitHeaders.FOR, goal));
+        Map<String, String> headers = new LinkedHashMap<>(more);
+        headers.put(WaitHeaders.MILLIS, wait);
+        headers.put(WaitHeaders.FOR, goal);
+        Reply reply = read(path, headers);
         if (waitedMillis.isEmpty()) {
             throw new ClientException(
                     Kind.CONFLICT,

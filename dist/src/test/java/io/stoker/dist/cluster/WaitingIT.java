@@ -8,7 +8,6 @@ import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -18,7 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +40,7 @@ class WaitingIT {
     private static TwoNodes cluster;
 
     private final List<ByteArrayOutputStream> connections = new CopyOnWriteArrayList<>();
+    private final LongAdder received = new LongAdder();
     private ServerSocket proxy;
     private Shell shell;
 
@@ -70,21 +74,22 @@ class WaitingIT {
                         new Socket(proxy.getInetAddress(), URI.create(cluster.url()).getPort());
                 var sent = new ByteArrayOutputStream();
                 connections.add(sent);
-                Thread.startVirtualThread(() -> copy(client, server, sent));
                 Thread.startVirtualThread(
-                        () -> copy(server, client, OutputStream.nullOutputStream()));
+                        () -> copy(client, server, (bytes, count) -> sent.write(bytes, 0, count)));
+                Thread.startVirtualThread(
+                        () -> copy(server, client, (_, count) -> received.add(count)));
             }
         } catch (IOException closed) {
             // The test is over.
         }
     }
 
-    private static void copy(Socket from, Socket to, OutputStream record) {
+    private static void copy(Socket from, Socket to, ObjIntConsumer<byte[]> record) {
         try (from;
                 to) {
             byte[] bytes = new byte[8192];
             for (int count; (count = from.getInputStream().read(bytes)) >= 0; ) {
-                record.write(bytes, 0, count);
+                record.accept(bytes, count);
                 to.getOutputStream().write(bytes, 0, count);
             }
         } catch (IOException closed) {
@@ -139,6 +144,65 @@ class WaitingIT {
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(requests()).isLessThanOrEqualTo(2);
         assertThat(connections).hasSize(1);
+    }
+
+    private String completed(String text) throws IOException {
+        String id = submit(text);
+        assertThat(direct().run("wait", id).code()).isZero();
+        return id;
+    }
+
+    @Test
+    void theLogsOfAnArrayTakeNoRequestForEachTask() throws IOException {
+        String id =
+                completed("{run: 'echo $STOKER_ARRAY_TASK_ID', gpus: 0, cpus: 0.1, array: 1-12}");
+        IntFunction<String> line = index -> "[%s_%d] %d".formatted(id, index, index);
+
+        assertThat(shell.run("logs", id).out().lines())
+                .containsExactlyElementsOf(IntStream.rangeClosed(1, 12).mapToObj(line).toList());
+        // Two requests find out that the job is an array.
+        assertThat(requests()).isEqualTo(3);
+        assertThat(shell.run("logs", id + "_[2,9-10]", "--grep", "2|1").out().lines())
+                .containsExactly(line.apply(2), line.apply(10));
+        assertThat(shell.run("logs", id + "_[3-4]", "-o", "json").out())
+                .startsWith("{\"task\":\"%s_3\",\"rank\":0,".formatted(id));
+    }
+
+    @Test
+    void longLogsOfTasksArriveWholeAndInOrder() throws IOException {
+        String id = completed("{run: seq -f %0999g 3000, gpus: 0, cpus: 0.1, array: 1-3}");
+
+        assertThat(shell.run("logs", id).out().lines().toList())
+                .isEqualTo(
+                        IntStream.range(0, 9_000)
+                                .mapToObj(at ->
+                                        "[%s_%d] %0999d"
+                                                .formatted(id, 1 + at / 3_000, 1 + at % 3_000))
+                                .toList());
+    }
+
+    @Test
+    void aWorkersLogIsPrintedUnchangedFromFewItems() throws IOException {
+        String rest = "\n10%\r20%\r\n\u001b[?25l" + "語".repeat(40_000) + "\nend";
+        String text = "a line\n".repeat(500_000) + "?" + rest;
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        bytes[text.indexOf('?')] = (byte) 0xff;
+        String id =
+                completed(
+                        "{run: cat %s, gpus: 0}"
+                                .formatted(Files.write(folder.resolve("log"), bytes)));
+        String expected = text.replaceFirst("\\?", "\ufffd") + "\n";
+
+        assertThat(shell.run("logs", id).out()).isEqualTo(expected);
+        // An object for each line would be ten times the text.
+        assertThat(received.sum()).isLessThan(bytes.length * 5L / 4);
+        assertThat(shell.run("logs", id, "-f").out()).isEqualTo(expected);
+        assertThat(shell.run("logs", id, "-t").out().replaceAll("(?m)^[-\\d]+ [:.\\d]+ ", "T"))
+                .startsWith("Ta line\nTa line\n")
+                .contains("\nT\ufffd\nT20%\nT\u001b")
+                .endsWith("語\nTend\n");
+        assertThat(shell.at(new Terminal(true, true, false, false, 80)).run("logs", id).out())
+                .isEqualTo(expected.replace('\u001b', '\ufffd'));
     }
 
     @Test

@@ -14,15 +14,7 @@ class PodLogsTest {
     private static WorkerLines read(String log, long offset) {
         var question =
                 new WorkerLines.Question(
-                        1,
-                        new WorkerLines.Worker(1, 1, 0),
-                        offset,
-                        0,
-                        "",
-                        0,
-                        1 << 20,
-                        false,
-                        false);
+                        1, new WorkerLines.Worker(1, 1, 0), offset, 0, "", 0, 1 << 20, false);
         return new PodLogs(log.getBytes(StandardCharsets.UTF_8)).lines(question, 0);
     }
 

@@ -1,5 +1,8 @@
 package io.stoker.server.port;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Lines of one worker's log, as its node gave them.
@@ -43,12 +46,25 @@ public record WorkerLines(
         return new WorkerLines(false, List.of(), question.offset(), 0, false, problem);
     }
 
-    /// One line.
+    /// One line, or several if the question was `joined`. Several are always valid UTF-8.
     ///
     /// @param offset where it begins in the log
     /// @param at when it was written, epoch milliseconds on its node's clock
     /// @param open whether the next one goes on with it: it was too long, or has no end yet
-    public record Line(long offset, long at, String text, boolean open) {}
+    public record Line(long offset, long at, String text, boolean open) {
+
+        /// {@return each of its lines alone}
+        public List<Line> split() {
+            List<Line> lines = new ArrayList<>();
+            String[] texts = text.split("\n", -1);
+            long next = offset;
+            for (String one : texts) {
+                lines.add(new Line(next, at, one, open && lines.size() == texts.length - 1));
+                next += one.getBytes(StandardCharsets.UTF_8).length + 1;
+            }
+            return lines;
+        }
+    }
 
     /// A worker of an attempt.
     public record Worker(long jobId, long epoch, int rank) {}
@@ -62,6 +78,8 @@ public record WorkerLines(
     /// @param mostBytes most bytes wanted, at most 1 MiB
     /// @param whole whether a last line that has no end yet is left for later
     /// @param watch whether the node is to say when the log grows
+    /// @param joined whether whole lines of the same time may come as one
+    @RecordBuilder
     public record Question(
             int nodeId,
             Worker worker,
@@ -71,7 +89,8 @@ public record WorkerLines(
             int tail,
             int mostBytes,
             boolean whole,
-            boolean watch) {
+            boolean watch,
+            boolean joined) {
 
         public Question(
                 int nodeId,
@@ -82,7 +101,7 @@ public record WorkerLines(
                 int tail,
                 int mostBytes,
                 boolean whole) {
-            this(nodeId, worker, offset, sinceAt, pattern, tail, mostBytes, whole, false);
+            this(nodeId, worker, offset, sinceAt, pattern, tail, mostBytes, whole, false, false);
         }
 
         /// {@return whether every line is wanted from the first answered one on}

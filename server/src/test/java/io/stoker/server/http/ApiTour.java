@@ -221,6 +221,7 @@ final class ApiTour {
                 GET /api/v1/jobs/7/logs
                 GET /api/v1/jobs/1/lines
                 GET /api/v1/jobs/7/lines
+                GET /api/v1/lines?jobs=1,7
                 GET /api/v1/jobs/1/last-error
                 GET /api/v1/jobs/1/log-changes => /reset /ended /items
                 GET /api/v1/services/none/log-changes

@@ -171,6 +171,30 @@ class JobAccessTest {
     }
 
     @Test
+    void eachLogOfASetIsForItsOwnUser() {
+        door.server.cluster.join("n1", Realm.REAL, 8);
+        long hers = adasJob();
+        long his = door.submit(ben, "{\"run\":\"x\"}");
+        door.server.cluster.logs.put(hers + "/0", "0|" + SECRET + "\n");
+        door.server.cluster.logs.put(his + "/0", "0|mine\n");
+        door.server.cluster.untilRunning(hers);
+        door.server.cluster.untilRunning(his);
+        String path = "/api/v1/lines?jobs=%d,%d".formatted(his, hers);
+
+        Got first = door.get(ben, path);
+        Got second = door.get(ben, path + "&cursor=" + first.json().get("cursor").asText());
+
+        assertThat(first.body()).contains("mine").doesNotContain(SECRET);
+        assertThat(second.status()).isEqualTo(403);
+        assertThat(door.get(root, path).body()).contains("mine", SECRET, "\"cursor\":null");
+        assertThat(door.get(door.let("cy", AccessRole.OPERATOR, "research"), path).status())
+                .isEqualTo(404);
+        for (String bad : List.of("jobs=", "jobs=a", "jobs=1&tasks=x", "jobs=1&cursor=x")) {
+            assertThat(door.get(root, "/api/v1/lines?" + bad).status()).as(bad).isEqualTo(400);
+        }
+    }
+
+    @Test
     void whoIsBoundToAQueueKnowsOfNoOther() {
         String bound = door.let("cy", AccessRole.OPERATOR, "research");
         long below = door.submit(root, "{\"run\":\"true\",\"queue\":\"research/vision\"}");

@@ -1,7 +1,6 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
-import io.stoker.api.job.JobStatus;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.model.ReplicaTemplate;
@@ -16,14 +15,6 @@ record LogSource(String kind, String id, long attempt, String state) {
         return client.jobs().tasks(array, Integer.MAX_VALUE).values().stream()
                 .map(task -> new LogSource("task", task.name(), task.attempt(), task.state()))
                 .toList();
-    }
-
-    /// {@return a job, or the tasks of an array}
-    static List<LogSource> of(StokerClient client, String id) {
-        JobStatus job = client.jobs().get(id).value().status();
-        return job.tasks() == null
-                ? List.of(new LogSource("job", id, job.attempt(), job.state()))
-                : tasks(client, id);
     }
 
     /// {@return a service's replicas} While none runs, the last one that ended may say why.

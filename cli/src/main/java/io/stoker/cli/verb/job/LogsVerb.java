@@ -16,17 +16,21 @@ import io.stoker.cli.verb.RoleOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.log.LinePages;
+import io.stoker.cli.verb.log.LogSet;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.BeginTimes;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker logs`: what a job's workers wrote.
@@ -100,19 +104,10 @@ public final class LogsVerb extends NamedVerb {
         StokerClient client = Servers.client(arguments, session);
         LineChoice choice = choice(arguments);
         var names = new JobNames(client, session);
-        if (JobNames.isRange(word) && !arguments.has("-f")) {
-            Set<String> ids = Set.copyOf(names.all(word, JobNames.Match.NEWEST));
-            if (ids.size() > 1) {
-                List<LogSource> tasks =
-                        LogSource.tasks(client, word.substring(0, word.indexOf('_')));
-                return printTasks(
-                        client,
-                        session,
-                        word,
-                        tasks.stream().filter(task -> ids.contains(task.id())).toList(),
-                        attempt(arguments),
-                        choice);
-            }
+        if (JobNames.isRange(word)
+                && !arguments.has("-f")
+                && names.all(word, JobNames.Match.NEWEST).size() > 1) {
+            return printTasks(new LogSet(client, session, attempt(arguments), choice), word);
         }
         if (names.run(word).orElse(null) instanceof String run) {
             return printRun(
@@ -143,22 +138,29 @@ public final class LogsVerb extends NamedVerb {
             new WorkflowWait(client, session, Optional.of(choice)).await(run);
             return ExitCode.OK;
         }
-        for (SubmittedWorkflow.Step step : run.jobs()) {
-            session.out().flush();
-            session.say(
-                    "-- job %s (%s) %s --"
-                            .formatted(
-                                    step.id(),
-                                    step.name(),
-                                    Cells.text(step.state()).toLowerCase(Locale.ROOT)));
-            printAll(
-                    client,
-                    session,
-                    LogSource.of(client, Cells.text(step.id())),
-                    attempt(arguments),
-                    choice);
-        }
+        var steps = new ArrayDeque<>(run.jobs());
+        // The steps' ids rise, and a step without a log has its heading too.
+        LongConsumer headings =
+                job -> {
+                    while (!steps.isEmpty()
+                            && Objects.requireNonNull(steps.element().id()) <= job) {
+                        heading(session, steps.remove());
+                    }
+                };
+        new LogSet(client, session, attempt(arguments), choice)
+                .print(Cells.text(run.metadata().id()), null, headings);
+        headings.accept(Long.MAX_VALUE);
         return ExitCode.OK;
+    }
+
+    private static void heading(Session session, SubmittedWorkflow.Step step) {
+        session.out().flush();
+        session.say(
+                "-- job %s (%s) %s --"
+                        .formatted(
+                                step.id(),
+                                step.name(),
+                                Cells.text(step.state()).toLowerCase(Locale.ROOT)));
     }
 
     private static int printService(
@@ -170,8 +172,7 @@ public final class LogsVerb extends NamedVerb {
             throws IOException {
         if (arguments.has("-f")) {
             new LogFollower(client, session).followService(name, choice);
-        } else if (!printAll(
-                client, session, LogSource.replicas(client, name), attempt(arguments), choice)) {
+        } else if (!printReplicas(new LogSet(client, session, attempt(arguments), choice), name)) {
             String why = Cells.text(client.services().get(name).value().status().message());
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
@@ -200,8 +201,7 @@ public final class LogsVerb extends NamedVerb {
             // An array has no log of its own.
             if (refused.kind() == ClientException.Kind.INVALID
                     && client.jobs().get(id).value().status().tasks() != null) {
-                return printTasks(
-                        client, session, id, LogSource.tasks(client, id), attempt, choice);
+                return printTasks(new LogSet(client, session, attempt, choice), id);
             }
             throw refused;
         }
@@ -218,18 +218,14 @@ public final class LogsVerb extends NamedVerb {
         return ExitCode.OK;
     }
 
-    private static int printTasks(
-            StokerClient client,
-            Session session,
-            String id,
-            List<LogSource> tasks,
-            long attempt,
-            LineChoice choice) {
-        if (!printAll(client, session, tasks, attempt, choice)) {
+    /// @param id an array, or some of its tasks such as `12_[6-7]`
+    private static int printTasks(LogSet logs, String id) {
+        String[] parts = id.split("_\\[|]");
+        if (!logs.print(parts[0], parts.length > 1 ? parts[1] : null, _ -> {})) {
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
                     "no task of array %s has a log%s"
-                            .formatted(id, whyPending(client, id.split("_")[0])));
+                            .formatted(id, whyPending(logs.client(), parts[0])));
         }
         return ExitCode.OK;
     }
@@ -243,21 +239,14 @@ public final class LogsVerb extends NamedVerb {
     }
 
     /// {@return whether any of them has a log}
-    private static boolean printAll(
-            StokerClient client,
-            Session session,
-            List<LogSource> sources,
-            long attempt,
-            LineChoice choice) {
+    private static boolean printReplicas(LogSet logs, String service) {
         boolean known = false;
-        for (LogSource source : sources) {
-            if (source.attempt() >= Math.max(1, attempt) && !session.out().checkError()) {
-                LinePages pages =
-                        new LinePages(client, session, source.id(), attempt, choice)
-                                .labelled(source.kind());
-                pages.printPast();
-                known |= pages.known();
-            }
+        for (List<String> ids :
+                LogSource.replicas(logs.client(), service).stream()
+                        .map(LogSource::id)
+                        .gather(Gatherers.windowFixed(LogSet.MAX_JOBS))
+                        .toList()) {
+            known |= logs.print(String.join(",", ids), null, _ -> {});
         }
         return known;
     }

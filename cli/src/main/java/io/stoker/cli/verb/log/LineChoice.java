@@ -37,6 +37,11 @@ public record LineChoice(String ranks, long tailLines, String since, String patt
         return new LineChoice(value, tailLines, since, pattern, form);
     }
 
+    /// {@return whether several lines may come as one item} JSON is printed item by item.
+    boolean isJoined() {
+        return form != Form.JSON;
+    }
+
     /// {@return the choice as parameters of a request}
     ///
     /// @param attempt its number, 0 for the newest
@@ -46,5 +51,10 @@ public record LineChoice(String ranks, long tailLines, String since, String patt
                 .with("rank", ranks.isEmpty() ? null : ranks)
                 .with("since", since.isEmpty() ? null : since)
                 .with("grep", pattern.isEmpty() ? null : pattern);
+    }
+
+    /// {@return the same as parameters of the first request}
+    Query firstQuery(long attempt) {
+        return query(attempt).with("tail", tailLines == 0 ? null : tailLines);
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.api.job.LogLines;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.LocalZone;
+import io.stoker.client.Logs;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
@@ -11,6 +12,7 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Redraws;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +46,10 @@ public final class LinePages {
                     "\\x1b(?!\\[[0-9;]{0,20}[A-HJKm])|[\\x00-\\x07\\x0b\\x0c\\x0e-\\x1a\\x1c-\\x1f\\x7f\\x80-\\x9f]");
 
     private final StokerClient client;
+    private final Logs logs;
     private final Session session;
     private final String jobId;
-    private final Query query;
+    private final long attempt;
     private final LineChoice choice;
     private final Set<String> notes = new HashSet<>();
     private final Set<Integer> members = new HashSet<>();
@@ -103,11 +107,12 @@ public final class LinePages {
     public LinePages(
             StokerClient client, Session session, String jobId, long attempt, LineChoice choice) {
         this.client = client;
+        this.logs = client.logs(choice.isJoined());
         this.session = session;
         this.choice = choice;
         this.jobId = jobId;
         this.bars = new ProgressBars(session.rawOut());
-        this.query = choice.query(attempt);
+        this.attempt = attempt;
     }
 
     /// {@return these pages, whose lines now carry the id of their task or replica}
@@ -147,7 +152,7 @@ public final class LinePages {
         for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
             if (group.end.isEmpty()) {
                 long held = left;
-                moved |= group.read(place -> client.jobs().awaitLines(jobId, place, held), true);
+                moved |= group.read(place -> logs.await(jobId, place, held), true);
                 left = 1;
             }
         }
@@ -203,8 +208,8 @@ public final class LinePages {
     private Query place(boolean follow) {
         Query place =
                 cursor.isEmpty()
-                        ? query.with("tail", choice.tailLines() == 0 ? null : choice.tailLines())
-                        : query.with("cursor", cursor);
+                        ? choice.firstQuery(attempt)
+                        : choice.query(attempt).with("cursor", cursor);
         return follow ? place.flag("follow") : place;
     }
 
@@ -273,10 +278,18 @@ public final class LinePages {
 
     /// Prints what there is, and not what a running job goes on to print meanwhile.
     public void printPast() {
+        printPast(logs.page(jobId, place(false)));
+    }
+
+    /// Does the same where the first page is read already.
+    void printPast(Reply<LogLines> first) {
+        print(first, false);
         for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
-            do {
-                group.read(place -> client.jobs().lines(jobId, place), false);
-            } while (group.more && !session.out().checkError());
+            boolean unread = group.firstRank > 0;
+            while ((unread || group.more) && !session.out().checkError()) {
+                group.read(place -> logs.page(jobId, place), false);
+                unread = false;
+            }
         }
     }
 
@@ -331,14 +344,24 @@ public final class LinePages {
             bars.print(line, origin, text, follow);
             return;
         }
-        String start = timed && !open ? time(line) : "";
-        if (timed && Redraws.in(text)) {
-            // The bar would draw over its time.
-            start = (open ? "\r" : "") + time(line);
-            text = Redraws.newest(text);
-        }
+        String shown = timed ? timed(time(line), text) : text;
         open = line.open();
-        session.rawOut().print(start + text + (open ? "" : "\n"));
+        session.rawOut().writeBytes((open ? shown : shown + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String timed(String time, String joined) {
+        var shown = new StringJoiner("\n");
+        boolean continued = open;
+        for (String text : joined.split("\n", -1)) {
+            if (Redraws.in(text)) {
+                // The bar would draw over its time.
+                shown.add((continued ? "\r" : "") + time + Redraws.newest(text));
+            } else {
+                shown.add(continued ? text : time + text);
+            }
+            continued = false;
+        }
+        return shown.toString();
     }
 
     private String time(LogLines.Line line) {

@@ -3,6 +3,7 @@ package io.stoker.cli.verb.log;
 import io.stoker.api.job.LogLines;
 import io.stoker.spec.document.Redraws;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -20,25 +21,42 @@ final class ProgressBars {
     private final PrintStream out;
     private final Map<Integer, Bar> unfinished = new TreeMap<>();
 
+    /// The lines of one item, which are written at once.
+    private final StringBuilder printed = new StringBuilder();
+
     ProgressBars(PrintStream out) {
         this.out = out;
     }
 
-    /// @param origin what stands before the text
-    void print(LogLines.Line line, String origin, String text, boolean follow) {
+    /// @param origin what stands before each line
+    /// @param joined one line or several
+    void print(LogLines.Line line, String origin, String joined, boolean follow) {
+        String[] texts = joined.split("\n", -1);
+        for (int at = 0; at < texts.length; at++) {
+            add(line, origin, texts[at], line.open() && at == texts.length - 1, follow);
+        }
+        out.writeBytes(printed.toString().getBytes(StandardCharsets.UTF_8));
+        printed.setLength(0);
+    }
+
+    private void println(String origin, String text) {
+        printed.append(origin).append(text).append(System.lineSeparator());
+    }
+
+    private void add(LogLines.Line line, String origin, String text, boolean open, boolean follow) {
         Bar before = unfinished.remove(line.rank());
         String all = before == null ? text : before.text() + text;
         String newest = Redraws.newest(all);
-        if (!line.open() || all.indexOf('\r') < 0) {
+        if (!open || all.indexOf('\r') < 0) {
             if (before == null || !newest.equals(before.shown())) {
-                out.println(origin + newest);
+                println(origin, newest);
             }
             return;
         }
         Instant at = Instant.parse(line.at());
         String kept = newest + (all.endsWith("\r") ? "\r" : "");
         if (follow && (before == null || !at.isBefore(before.shownAt().plus(INTERVAL)))) {
-            out.println(origin + newest);
+            println(origin, newest);
             unfinished.put(line.rank(), new Bar(origin, kept, newest, at));
         } else {
             unfinished.put(

@@ -79,7 +79,8 @@ public record TaskRoutes(Views views) implements ResourceApi {
                 new Listing.Rest(next, count - to, count));
     }
 
-    private Map<Long, JobImage> records(List<Long> ids) {
+    /// {@return the jobs that have a record, with one query of the history}
+    public Map<Long, JobImage> records(List<Long> ids) {
         Map<Long, JobImage> records = new HashMap<>();
         ids.forEach(id -> views.job(id).ifPresent(job -> records.put(id, job)));
         List<Long> older = ids.stream().filter(id -> !records.containsKey(id)).toList();

@@ -25,9 +25,9 @@ final class LastErrorReads {
     private static final int MAX_BYTES = 512 << 10;
 
     private final Controller controller;
-    private final LineReads lines;
+    private final LineQuestions lines;
 
-    LastErrorReads(Controller controller, LineReads lines) {
+    LastErrorReads(Controller controller, LineQuestions lines) {
         this.controller = controller;
         this.lines = lines;
     }

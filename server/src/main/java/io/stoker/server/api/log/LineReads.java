@@ -27,34 +27,28 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// Reads what a job's workers printed, line by line, all of them together in the order of time.
 final class LineReads {
 
-    private static final int MOST_RANKS = 64;
+    static final int MOST_RANKS = 64;
     private static final int MOST_TAIL_LINES = 10_000;
     private static final int LONGEST_PATTERN = 1_000;
-    private static final int LEAST_BYTES = 16 << 10;
-    private static final int MOST_BYTES = 512 << 10;
-    private static final int MOST_BYTES_IN_ALL = 2 << 20;
-    private static final long PATIENCE_SECONDS = 8;
 
     /// For logs whose growth nobody reports: those of pods, and of agents before 0.5.0.
     private static final long POLL_MILLIS = 500;
 
     private final Controller controller;
-    private final RememberedLines remembered = new RememberedLines();
+    private final LineQuestions nodes;
 
-    LineReads(Controller controller) {
+    LineReads(Controller controller, LineQuestions nodes) {
+        this.nodes = nodes;
         this.controller = controller;
     }
 
@@ -84,23 +78,102 @@ final class LineReads {
         }
     }
 
+    /// A page whose first questions are on their way.
+    final class Begun {
+        private final LogEnd end;
+        private final boolean ended;
+        private final RankLogs logs;
+        private final Map<WorkerImage, Missing> unread;
+        private final PageRead page;
+        private final boolean joined;
+
+        /// @param firstBytes the most that a worker's first answer may have
+        private Begun(
+                Request request,
+                LogEnd end,
+                LineCursor cursor,
+                Optional<JobWait> wait,
+                int firstBytes) {
+            Request.Query query = request.query();
+            this.end = end;
+            this.ended = wait.filter(JobWait::asked).isPresent() && end.reached();
+            this.joined = isJoined(request);
+            Ranks ranks = Ranks.of(end.job(), end.attempt());
+            String named = query.value("rank").orElse("all");
+            List<WorkerImage> chosen = LineReads.workers(named, end.job(), ranks);
+            this.logs = RankLogs.of(ranks, named, chosen.stream().limit(MOST_RANKS).toList());
+            this.unread = unread(logs, chosen);
+            long sinceAt = sinceAt(query);
+            String pattern = pattern(query);
+            int tail = cursor.offsets().isEmpty() ? tail(query) : 0;
+            boolean whole = wait.isPresent() && query.flag("follow") && chosen.size() > 1 && !ended;
+            List<Question> questions = new ArrayList<>();
+            Set<Integer> silent = new HashSet<>();
+            for (WorkerImage worker : logs.workers()) {
+                int rank = worker.allocation().rank();
+                wait.ifPresent(one -> one.subscribe(Change.NODE, worker.allocation().nodeId()));
+                if (isLeftBehind(ranks, worker)) {
+                    silent.add(rank);
+                }
+                questions.add(
+                        new Question(
+                                worker.allocation().nodeId(),
+                                new WorkerLines.Worker(end.job().id(), end.attempt().epoch(), rank),
+                                cursor.offsets().getOrDefault(rank, 0L),
+                                sinceAt,
+                                pattern,
+                                tail,
+                                Math.min(firstBytes, PageRead.share(workers())),
+                                whole && !(ranks.removed(rank) && worker.exit().isPresent()),
+                                wait.filter(JobWait::waits).isPresent() && !ended,
+                                joined));
+            }
+            this.page = new PageRead(nodes, questions, cursor.dueAt(), silent::contains);
+        }
+
+        int workers() {
+            return logs.workers().size();
+        }
+
+        LogLines finish() {
+            return json(end.job(), Optional.of(end.attempt()), collect(this), false, joined);
+        }
+    }
+
+    /// {@return the first page of one of several jobs that are read at once}
+    Begun begin(Request request, JobImage job, AttemptImage attempt) {
+        var end = new LogEnd(controller.views(), job, attempt, controller.now());
+        return new Begun(
+                request, end, LineCursor.read(""), Optional.empty(), PageRead.share(MOST_RANKS));
+    }
+
+    private static boolean isJoined(Request request) {
+        Optional<String> value = request.header(LogLines.HEADER);
+        if (value.isPresent() && !value.get().equals(LogLines.JOINED)) {
+            throw Problem.parameter(LogLines.HEADER, "expected joined, found " + value.get());
+        }
+        return value.isPresent() && !request.prefers("text/plain");
+    }
+
     Reply read(Request request) {
         try (var wait = new JobWait(request, controller.views())) {
             JobImage job = wait.job();
             LogReads.requireNoArray(job);
             wait.subscribe(Change.OUTPUT, job.id());
             Optional<AttemptImage> attempt = LogReads.attempt(request.query(), job);
-            SortedMap<Integer, Long> cursor = cursor(request.query().value("cursor").orElse(""));
-            Read read = read(request.query(), job, attempt, cursor, wait);
+            var cursor = LineCursor.read(request.query().value("cursor").orElse(""));
+            Read read = read(request, job, attempt, cursor, wait);
             while (!read.hasNews() && wait.await(read.told() ? Long.MAX_VALUE : POLL_MILLIS)) {
                 job = wait.job();
                 attempt = same(attempt, job);
-                read = read(request.query(), job, attempt, read.merged().next(), wait);
+                cursor = new LineCursor(read.merged().next(), Map.of());
+                read = read(request, job, attempt, cursor, wait);
             }
             return wait.stamp(
                     request.prefers("text/plain")
                             ? text(job, read)
-                            : json(job, attempt, read, wait.asked()));
+                            : Reply.json(
+                                    json(job, attempt, read, wait.asked(), isJoined(request))));
         }
     }
 
@@ -113,89 +186,55 @@ final class LineReads {
     }
 
     private Read read(
-            Request.Query query,
+            Request request,
             JobImage job,
             Optional<AttemptImage> attempt,
-            SortedMap<Integer, Long> cursor,
+            LineCursor cursor,
             JobWait wait) {
         if (attempt.isEmpty()) {
-            var nothing = new MergedLines(List.of(), new TreeMap<>(), false);
+            var nothing = new MergedLines(List.of(), new TreeMap<>(), new TreeMap<>());
             return new Read(Ranks.of(job, 0), nothing, Map.of(), job.state().terminal(), true);
         }
         var end = new LogEnd(controller.views(), job, attempt.get(), controller.now());
-        return read(query, end, cursor, wait);
+        return collect(new Begun(request, end, cursor, Optional.of(wait), Integer.MAX_VALUE));
     }
 
-    private Read read(
-            Request.Query query, LogEnd end, SortedMap<Integer, Long> cursor, JobWait wait) {
-        JobImage job = end.job();
-        AttemptImage attempt = end.attempt();
-        boolean ended = wait.asked() && end.reached();
-        Ranks ranks = Ranks.of(job, attempt);
-        String named = query.value("rank").orElse("all");
-        List<WorkerImage> chosen = workers(named, job, ranks);
-        RankLogs logs = RankLogs.of(ranks, named, chosen.stream().limit(MOST_RANKS).toList());
-        List<WorkerImage> workers = logs.workers();
-        long sinceAt = sinceAt(query);
-        String pattern = pattern(query);
-        int tail = cursor.isEmpty() ? tail(query) : 0;
-        int mostBytes = Math.clamp(MOST_BYTES_IN_ALL / workers.size(), LEAST_BYTES, MOST_BYTES);
-        boolean whole = query.flag("follow") && chosen.size() > 1 && !ended;
-        Map<WorkerImage, Asked> asked = new LinkedHashMap<>();
-        for (WorkerImage worker : workers) {
-            int rank = worker.allocation().rank();
-            wait.subscribe(Change.NODE, worker.allocation().nodeId());
-            Question question =
-                    new Question(
-                            worker.allocation().nodeId(),
-                            new WorkerLines.Worker(job.id(), attempt.epoch(), rank),
-                            cursor.getOrDefault(rank, 0L),
-                            sinceAt,
-                            pattern,
-                            tail,
-                            mostBytes,
-                            whole && !(ranks.removed(rank) && worker.exit().isPresent()),
-                            wait.waits() && !ended);
-            asked.put(worker, new Asked(question, controller.readLines(question)));
-        }
-        return collect(end, ended, ranks, asked, unread(logs, chosen));
-    }
-
-    private Read collect(
-            LogEnd end,
-            boolean ended,
-            Ranks ranks,
-            Map<WorkerImage, Asked> asked,
-            Map<WorkerImage, Missing> unread) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    private static Read collect(Begun begun) {
+        LogEnd end = begun.end;
+        boolean ended = begun.ended;
+        Ranks ranks = Ranks.of(end.job(), end.attempt());
         Set<WorkerImage> unavailable = new HashSet<>();
         Set<WorkerImage> unwatched = new HashSet<>();
-        SortedMap<Integer, WorkerLines> lines = new TreeMap<>();
+        SortedMap<Integer, WorkerLines> lines = begun.page.finish();
         Map<WorkerImage, Missing> missing = new LinkedHashMap<>();
-        asked.forEach((worker, one) -> {
-            long untilNanos = isLeftBehind(ranks, worker) ? System.nanoTime() : until;
-            WorkerLines answer = await(one.answer(), one.question(), untilNanos);
-            lines.put(worker.allocation().rank(), answer);
-            if (LogEnd.prints(worker) && !answer.watched()) {
-                unwatched.add(worker);
-            }
-            if (!answer.problem().isEmpty()) {
-                unavailable.add(worker);
-                missing.put(worker, new Missing("unavailable", answer.problem()));
-            } else if (!answer.deleted().isEmpty()) {
-                missing.put(
-                        worker,
-                        new Missing(answer.dropped() ? "dropped" : "no_log", answer.deleted()));
-            } else if (!answer.known() && !(ranks.replaceable() && worker.startedAt() == 0)) {
-                missing.put(worker, new Missing("no_log", "its node has no log of it"));
-            } else if (answer.dropped()) {
-                missing.put(
-                        worker,
-                        new Missing(
-                                "dropped", "the middle of its log was dropped; see nodeLogLimit"));
-            }
-        });
-        missing.putAll(unread);
+        begun.logs
+                .workers()
+                .forEach(worker -> {
+                    WorkerLines answer =
+                            Objects.requireNonNull(lines.get(worker.allocation().rank()));
+                    if (LogEnd.prints(worker) && !answer.watched()) {
+                        unwatched.add(worker);
+                    }
+                    if (!answer.problem().isEmpty()) {
+                        unavailable.add(worker);
+                        missing.put(worker, new Missing("unavailable", answer.problem()));
+                    } else if (!answer.deleted().isEmpty()) {
+                        missing.put(
+                                worker,
+                                new Missing(
+                                        answer.dropped() ? "dropped" : "no_log", answer.deleted()));
+                    } else if (!answer.known()
+                            && !(ranks.replaceable() && worker.startedAt() == 0)) {
+                        missing.put(worker, new Missing("no_log", "its node has no log of it"));
+                    } else if (answer.dropped()) {
+                        missing.put(
+                                worker,
+                                new Missing(
+                                        "dropped",
+                                        "the middle of its log was dropped; see nodeLogLimit"));
+                    }
+                });
+        missing.putAll(begun.unread);
         MergedLines merged = MergedLines.of(lines);
         return new Read(
                 ranks,
@@ -227,65 +266,6 @@ final class LineReads {
     private boolean isLeftBehind(Ranks ranks, WorkerImage worker) {
         return ranks.removed(worker.allocation().rank())
                 && LogEnd.isOnSilentNode(controller.views(), worker);
-    }
-
-    /// A question on its way to a node.
-    private record Asked(Question question, CompletableFuture<WorkerLines> answer) {}
-
-    /// {@return one worker's lines, or why there are none}
-    WorkerLines ask(Question question) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        return await(controller.readLines(question), question, until);
-    }
-
-    private WorkerLines await(
-            CompletableFuture<WorkerLines> answer, Question question, long untilNanos) {
-        String problem;
-        try {
-            long left = Math.max(0, untilNanos - System.nanoTime());
-            WorkerLines lines = answer.get(left, TimeUnit.NANOSECONDS);
-            if (lines.known()) {
-                remembered.keep(question, lines);
-                return lines;
-            }
-            if (!lines.deleted().isEmpty()) {
-                return lines;
-            }
-            problem = lines.problem();
-        } catch (ExecutionException | TimeoutException late) {
-            problem = "its node does not answer";
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-            problem = "the server is shutting down";
-        }
-        WorkerLines nothing = WorkerLines.missing(question, problem);
-        return problem.isEmpty()
-                ? nothing
-                : remembered
-                        .answer(question, problem + "; this is what was read before")
-                        .orElse(nothing);
-    }
-
-    static SortedMap<Integer, Long> cursor(String text) {
-        SortedMap<Integer, Long> cursor = new TreeMap<>();
-        for (String one : text.isEmpty() ? new String[0] : text.split("_")) {
-            if (!one.matches("\\d{1,6}-\\d{1,18}")) {
-                throw Problem.parameter(
-                        "cursor", "expected the cursor of an earlier answer, found " + text);
-            }
-            int dash = one.indexOf('-');
-            cursor.put(
-                    Integer.parseInt(one.substring(0, dash)),
-                    Long.parseLong(one.substring(dash + 1)));
-        }
-        return cursor;
-    }
-
-    private static String cursor(SortedMap<Integer, Long> next) {
-        StringBuilder text = new StringBuilder();
-        next.forEach((rank, offset) ->
-                text.append(text.isEmpty() ? "" : "_").append(rank).append('-').append(offset));
-        return text.toString();
     }
 
     private static List<WorkerImage> workers(String asked, JobImage job, Ranks ranks) {
@@ -382,30 +362,34 @@ final class LineReads {
                                 .replaceAll("[^ -~]", "?"));
     }
 
-    private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read, boolean waits) {
+    private LogLines json(
+            JobImage job,
+            Optional<AttemptImage> attempt,
+            Read read,
+            boolean waits,
+            boolean joined) {
         MergedLines merged = read.merged();
+        // Other clients may come back to a controller before 0.6.0, which refuses the times.
+        Map<Integer, Long> dueAt = joined && merged.next().size() > 1 ? merged.dueAt() : Map.of();
         List<LogLines.MissingRank> missing = new ArrayList<>();
         read.missing()
                 .forEach((worker, why) ->
                         missing.add(missing(read.ranks(), worker.allocation(), why)));
-        return Reply.json(
-                new LogLines(
-                        V1,
-                        "LogLines",
-                        job.id(),
-                        attempt.map(AttemptImage::number).orElse(null),
-                        merged.lines().stream().map(one -> line(read, one)).toList(),
-                        missing,
-                        read.rankCount(),
-                        cursor(merged.next()),
-                        merged.more(),
-                        waits ? read.complete() : null,
-                        waits && read.complete()
-                                ? new JobShape(controller.views(), controller.now())
-                                        .full(job)
-                                        .status()
-                                : null,
-                        waits ? read.told() : null));
+        return new LogLines(
+                V1,
+                "LogLines",
+                job.id(),
+                attempt.map(AttemptImage::number).orElse(null),
+                merged.lines().stream().map(one -> line(read, one)).toList(),
+                missing,
+                read.rankCount(),
+                new LineCursor(merged.next(), dueAt).text(),
+                merged.more(),
+                waits ? read.complete() : null,
+                waits && read.complete()
+                        ? new JobShape(controller.views(), controller.now()).full(job).status()
+                        : null,
+                waits ? read.told() : null);
     }
 
     private static LogLines.Line line(Read read, MergedLines.RankLine one) {

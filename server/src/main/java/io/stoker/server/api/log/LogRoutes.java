@@ -3,6 +3,7 @@ package io.stoker.server.api.log;
 import io.stoker.api.explain.LastError;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.LogPieces;
+import io.stoker.api.stream.FirstLines;
 import io.stoker.api.stream.LogChanges;
 import io.stoker.model.access.AccessRole;
 import io.stoker.server.api.job.JobNumbers;
@@ -26,8 +27,9 @@ public final class LogRoutes implements ResourceApi {
     public LogRoutes(Controller controller) {
         this.views = controller.views();
         this.logs = new LogReads(controller);
-        this.lines = new LineReads(controller);
-        this.errors = new LastErrorReads(controller, lines);
+        var nodes = new LineQuestions(controller::readLines);
+        this.lines = new LineReads(controller, nodes);
+        this.errors = new LastErrorReads(controller, nodes);
         this.download = new LogDownload(controller);
         this.changes = new ChangeReads(views);
     }
@@ -66,6 +68,7 @@ public final class LogRoutes implements ResourceApi {
                         .query("attempt", "integer", "which attempt, default the newest")
                         .query("epoch", "integer", "which attempt, by its epoch"),
                 linesRoute(),
+                setRoute(),
                 Route.get(
                                 "/api/v1/jobs/{id}/last-error",
                                 TAG,
@@ -87,12 +90,33 @@ public final class LogRoutes implements ResourceApi {
     }
 
     private Route linesRoute() {
-        return Route.get(
-                        "/api/v1/jobs/{id}/lines",
-                        TAG,
-                        "The log lines of a job's workers, in time order",
-                        lines::read)
-                .needs(AccessRole.VIEWER)
+        return ofLines(
+                        Route.get(
+                                "/api/v1/jobs/{id}/lines",
+                                TAG,
+                                "The log lines of a job's workers, in time order",
+                                lines::read))
+                .query("follow", "boolean", "holds back an incomplete last line until it ends")
+                .replies(LogLines.class);
+    }
+
+    private Route setRoute() {
+        return ofLines(
+                        Route.get(
+                                "/api/v1/lines",
+                                TAG,
+                                "The log lines of many jobs, job after job",
+                                request -> new SetRead(lines, request, views).reply()))
+                .query(
+                        "jobs",
+                        "string",
+                        "up to 200 ids such as 12,14, or a workflow's run such as w12; an array stands for its tasks")
+                .query("tasks", "string", "only these indices of an array, such as 0-99")
+                .replies(FirstLines.class);
+    }
+
+    private static Route ofLines(Route route) {
+        return route.needs(AccessRole.VIEWER)
                 .from(Route.Source.LEADER)
                 .query(
                         "rank",
@@ -106,9 +130,7 @@ public final class LogRoutes implements ResourceApi {
                         "string",
                         "only lines with this regular expression in their first 4,096 characters")
                 .query("tail", "integer", "only this many lines of each rank")
-                .query("cursor", "string", "continues where an earlier response ended")
-                .query("follow", "boolean", "holds back an incomplete last line until it ends")
-                .replies(LogLines.class);
+                .query("cursor", "string", "continues where an earlier response ended");
     }
 
     private static Route changes(String path, String tag, String summary, Route.Handler handler) {

@@ -12,8 +12,14 @@ import java.util.TreeMap;
 ///
 /// @param lines the lines, oldest first; at the same time by rank
 /// @param next where reading goes on, by rank
-/// @param more whether there is more to read at once
-record MergedLines(List<RankLine> lines, SortedMap<Integer, Long> next, boolean more) {
+/// @param dueAt for each rank that has more to read, a time before which none of that was written
+record MergedLines(
+        List<RankLine> lines, SortedMap<Integer, Long> next, SortedMap<Integer, Long> dueAt) {
+
+    /// {@return whether there is more to read at once}
+    boolean more() {
+        return !dueAt.isEmpty();
+    }
 
     /// A line and who wrote it.
     record RankLine(int rank, WorkerLines.Line line) {}
@@ -30,15 +36,17 @@ record MergedLines(List<RankLine> lines, SortedMap<Integer, Long> next, boolean 
                         .orElse(Long.MAX_VALUE);
         List<RankLine> lines = new ArrayList<>();
         SortedMap<Integer, Long> next = new TreeMap<>();
-        boolean more = false;
+        SortedMap<Integer, Long> dueAt = new TreeMap<>();
         for (var one : read.entrySet()) {
             int rank = one.getKey();
             next.put(rank, one.getValue().nextOffset());
-            more |= one.getValue().more();
+            if (one.getValue().more()) {
+                dueAt.put(rank, one.getValue().reachedAt());
+            }
             for (WorkerLines.Line line : one.getValue().lines()) {
                 if (line.at() > until) {
                     next.put(rank, line.offset());
-                    more = true;
+                    dueAt.put(rank, line.at());
                     break;
                 }
                 lines.add(new RankLine(rank, line));
@@ -46,6 +54,6 @@ record MergedLines(List<RankLine> lines, SortedMap<Integer, Long> next, boolean 
         }
         // Stable: lines of one worker keep their order.
         lines.sort(Comparator.comparingLong((RankLine one) -> one.line().at()));
-        return new MergedLines(lines, next, more);
+        return new MergedLines(lines, next, dueAt);
     }
 }

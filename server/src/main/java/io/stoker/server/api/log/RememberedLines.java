@@ -54,7 +54,8 @@ final class RememberedLines {
         Memory memory =
                 Optional.ofNullable(workers.remove(question.worker())).orElseGet(Memory::new);
         bytes -= memory.bytes;
-        long from = read.lines().getFirst().offset();
+        List<Line> newest = newest(read.lines());
+        long from = newest.getFirst().offset();
         // Older lines take the place of what is remembered only where they reach its end.
         boolean covers = from < memory.from && read.nextOffset() >= memory.to;
         if (from > memory.to || covers) {
@@ -62,7 +63,7 @@ final class RememberedLines {
             memory.from = from;
             memory.to = from;
         }
-        for (Line line : read.lines()) {
+        for (Line line : newest) {
             if (line.offset() >= memory.to) {
                 memory.add(line);
             }
@@ -73,6 +74,19 @@ final class RememberedLines {
         while (bytes > MOST_IN_ALL) {
             bytes -= workers.pollFirstEntry().getValue().bytes;
         }
+    }
+
+    /// {@return single lines from the end, no fewer than a worker's memory holds}
+    private static List<Line> newest(List<Line> joined) {
+        List<Line> lines = new ArrayList<>();
+        long size = 0;
+        for (int at = joined.size() - 1; at >= 0 && size <= MOST_EACH; at--) {
+            for (Line line : joined.get(at).split().reversed()) {
+                lines.add(line);
+                size += bytes(line);
+            }
+        }
+        return lines.reversed();
     }
 
     /// {@return what is remembered of a log, in the manner of its node; empty for none}

@@ -32,6 +32,16 @@ class RememberedLinesTest {
     }
 
     @Test
+    void joinedLinesAreRememberedOneByOne() {
+        var first = new Line(0, 5, "é\n\nab", false);
+        var longer = new Line(0, 5, "é\n\nab\nc", false);
+        remembered.keep(ALL, new WorkerLines(true, List.of(first), 7, 5, false, ""));
+        remembered.keep(ALL, new WorkerLines(true, List.of(longer), 9, 5, false, ""));
+
+        assertThat(known()).containsExactly(0L, 3L, 4L, 7L);
+    }
+
+    @Test
     void theNewestLinesStayWhenSomebodyReadsTheBeginning() {
         read(100, 110);
         read(0, 10);

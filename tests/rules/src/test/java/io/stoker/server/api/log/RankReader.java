@@ -10,6 +10,6 @@ public final class RankReader {
     }
 
     public static Object cursor(String text) {
-        return LineReads.cursor(text);
+        return LineCursor.read(text);
     }
 }
