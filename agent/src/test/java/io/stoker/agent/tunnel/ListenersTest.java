@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -28,7 +29,7 @@ class ListenersTest {
 
     @Test
     void searchesTheProcessesOnceForManyConnections() throws IOException {
-        try (var server = new ServerSocket(0, 1, LOOPBACK)) {
+        try (var server = new ServerSocket(FreePorts.next(), 1, LOOPBACK)) {
             for (int connection = 0; connection < 20; connection++) {
                 assertThat(listeners.find(WORKER, server.getLocalPort())).isEqualTo(LOOPBACK);
             }
@@ -42,7 +43,7 @@ class ListenersTest {
 
     @Test
     void refusesALaterListenerThatIsNotTheWorkers() throws IOException {
-        try (var first = new ServerSocket(0, 1, LOOPBACK)) {
+        try (var first = new ServerSocket(FreePorts.next(), 1, LOOPBACK)) {
             int port = first.getLocalPort();
             listeners.find(WORKER, port);
             own.clear();
