@@ -17,13 +17,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /// Finds where a worker listens. Finding a worker's processes reads all of `/proc`, so this
 /// remembers which descriptor holds each socket, and later checks only that. Safe for any thread.
 final class Listeners {
     private static final String LISTENING = "0A";
     private static final int MAX_REMEMBERED = 4_096;
+
+    /// Reading the kernel's tables of sockets takes milliseconds. They are read again after this
+    /// time, because a socket can stop listening and stay open.
+    static final long TABLES_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Listed(Map<String, InetAddress> sockets, long atNanos) {}
 
     private record Holder(WorkerKey key, ProcessStat process, Path descriptor) {}
 
@@ -32,13 +40,23 @@ final class Listeners {
     /// By the name of the socket, which has its inode.
     private final Map<String, Holder> holders = new ConcurrentHashMap<>();
 
-    Listeners(Function<WorkerKey, List<ProcessStat>> processes) {
+    private final Map<Integer, Listed> byPort = new ConcurrentHashMap<>();
+    private final LongSupplier nanos;
+
+    Listeners(Function<WorkerKey, List<ProcessStat>> processes, LongSupplier nanos) {
+        this.nanos = nanos;
         this.processes = processes;
     }
 
     /// {@return where the worker listens on this port} Every listener of the port must be its own,
     /// because one on a narrower address would get the connection.
     InetAddress find(WorkerKey key, int port) throws IOException {
+        long now = nanos.getAsLong();
+        byPort.values().removeIf(listed -> now - listed.atNanos() >= TABLES_NANOS);
+        if (byPort.get(port) instanceof Listed listed
+                && listed.sockets().keySet().stream().allMatch(one -> isStillHeld(key, one))) {
+            return first(listed.sockets());
+        }
         Map<String, InetAddress> sockets = sockets(port);
         Set<String> foreign = new HashSet<>(sockets.keySet());
         foreign.removeIf(socket -> isStillHeld(key, socket));
@@ -50,6 +68,11 @@ final class Listeners {
                     "no process of this worker listens on port %d; start the server in the job, or wait until it is up"
                             .formatted(port));
         }
+        byPort.put(port, new Listed(sockets, now));
+        return first(sockets);
+    }
+
+    private static InetAddress first(Map<String, InetAddress> sockets) {
         InetAddress address = sockets.values().iterator().next();
         return address.isAnyLocalAddress()
                 ? InetAddress.ofLiteral(address.getAddress().length == 4 ? "127.0.0.1" : "::1")

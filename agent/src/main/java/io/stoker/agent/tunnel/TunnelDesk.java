@@ -46,7 +46,7 @@ public final class TunnelDesk implements AutoCloseable {
             Consumer<WorkerKey> endIdle) {
         this.workers = workers;
         this.results = results;
-        this.listeners = new Listeners(key -> workers.processes(key));
+        this.listeners = new Listeners(key -> workers.processes(key), System::nanoTime);
         this.idle = new IdleWatch(workers, meters, endIdle);
         Periodic.schedule(timer, idle::look, 1, 1, TimeUnit.SECONDS);
     }

@@ -21,16 +21,19 @@ class ListenersTest {
     private final List<ProcessStat> own =
             new ArrayList<>(ProcessStat.of(ProcessHandle.current().pid()).stream().toList());
     private int searches;
-    private final Listeners listeners =
-            new Listeners(key -> {
-                searches++;
-                return key.equals(WORKER) ? own : List.of();
-            });
+    private long nanos;
+    private final Listeners listeners = new Listeners(this::search, () -> nanos);
+
+    private List<ProcessStat> search(WorkerKey key) {
+        searches++;
+        return key.equals(WORKER) ? own : List.of();
+    }
 
     @Test
     void searchesTheProcessesOnceForManyConnections() throws IOException {
         try (var server = new ServerSocket(FreePorts.next(), 1, LOOPBACK)) {
             for (int connection = 0; connection < 20; connection++) {
+                nanos += Listeners.TABLES_NANOS / 4;
                 assertThat(listeners.find(WORKER, server.getLocalPort())).isEqualTo(LOOPBACK);
             }
 
@@ -49,10 +52,26 @@ class ListenersTest {
             own.clear();
 
             try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.2"))) {
+                // The tables are not read for each connection.
+                assertThat(listeners.find(WORKER, port)).isEqualTo(LOOPBACK);
+                nanos += Listeners.TABLES_NANOS;
                 assertThatIOException()
                         .isThrownBy(() -> listeners.find(WORKER, port))
                         .withMessageContaining("no process of this worker listens");
             }
+        }
+    }
+
+    @Test
+    void refusesAtOnceWhoHasTakenOverThePort() throws IOException {
+        int port = FreePorts.next();
+        try (var _ = new ServerSocket(port, 1, LOOPBACK)) {
+            listeners.find(WORKER, port);
+        }
+        own.clear();
+
+        try (var _ = new ServerSocket(port, 1, LOOPBACK)) {
+            assertThatIOException().isThrownBy(() -> listeners.find(WORKER, port));
         }
     }
 }
