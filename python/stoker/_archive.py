@@ -147,6 +147,25 @@ def _link(path: Path, to: str) -> None:
         path.symlink_to(to)
 
 
+def unpack_tasks(tunnel: Tunnel, folder: Path, name: str) -> dict[int, str]:
+    """Puts what each task of an array sends at `folder`/INDEX/`name`. Returns why tasks failed, by index."""
+    failures: dict[int, str] = {}
+    while True:
+        kind, data = tunnel.receive()
+        if kind == END:
+            return failures
+        # Other frames are the rest of a task that could not be written.
+        if kind == START:
+            index = int(data)
+            target = (folder / str(index)).resolve() / name
+            try:
+                with _local(target):
+                    target.parent.mkdir(parents=True, exist_ok=True)
+                Receiver(tunnel).unpack(target)
+            except StokerError as failed:
+                failures[index] = str(failed)
+
+
 class Receiver:
     """Does not trust the node: an entry needs a folder from the same stream, and links are made last."""
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from . import _submission
-from ._archive import Receiver
+from ._archive import Receiver, unpack_tasks
 from ._curve import Curve, curve_of
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
 from ._log_groups import JOINED, RankGroup
@@ -260,26 +260,20 @@ class Job:
         A partial result is an error, unless `partial` asks for what can be read of it.
         """
         to = os.path.expanduser(to)
-        if self.status()["tasks"]:
-            failures = []
-            for row in self.tasks():
-                try:
-                    if row["attempt"]:
-                        folder = f"{Path(to, str(row['index']))}/"
-                        self._task(row).download(path, folder, rank=rank, attempt=attempt, partial=partial)
-                except Unavailable:
-                    raise  # Each further task could wait as long.
-                except StokerError as failed:
-                    failures.append(f"{row['name']}: {failed}")
-            if failures:
-                raise StokerError("\n".join([f"tasks not copied: {len(failures)}", *failures[:_FAILURE_LINES]]))
-            return Path(to)
         path = "/".join(part for part in path.split("/") if part not in ("", "."))
-        target = Path(to)
-        if target.is_dir() or os.fspath(to).endswith(("/", os.sep)):
-            target = target.resolve() / local_name(posixpath.basename(path))
-        target.parent.mkdir(parents=True, exist_ok=True)
+        name = local_name(posixpath.basename(path))
         query = {"path": path, "rank": rank, "attempt": attempt, "partial": "true" if partial else None}
+        target = Path(to)
+        if self.status()["tasks"]:
+            source = with_query(self._path + "/task-files", query)
+            failed = self._transport.tunnel(source, lambda tunnel: unpack_tasks(tunnel, target, name))
+            if failed:
+                failures = [f"{self.id}_{index}: {why}" for index, why in failed.items()]
+                raise StokerError("\n".join([f"tasks not copied: {len(failures)}", *failures[:_FAILURE_LINES]]))
+            return target
+        if target.is_dir() or os.fspath(to).endswith(("/", os.sep)):
+            target = target.resolve() / name
+        target.parent.mkdir(parents=True, exist_ok=True)
         source = with_query(self._path + "/files", query)
         self._transport.tunnel(source, lambda tunnel: Receiver(tunnel).unpack(target))
         return target

@@ -56,17 +56,24 @@ class Tunnel:
         self._sent_at = time.monotonic()
 
     def expect(self, wanted: int) -> bytes:
+        kind, data = self.receive()
+        if kind == FAILED:
+            raise StokerError(data.decode(errors="replace"))
+        if kind != wanted:
+            raise StokerError(f"expected a frame of type {wanted}, found type {kind} with {len(data)} bytes")
+        return data
+
+    def receive(self) -> tuple[int, bytes]:
+        """Returns the type and the bytes of the next frame that is no ping."""
         while True:
             if time.monotonic() - self._sent_at > 5:
                 self.send(PING)
             kind, length = struct.unpack(">BI", self._read(5))
-            if length > MAX_FRAME_BYTES or kind not in (wanted, PING, FAILED):
-                raise StokerError(f"expected a frame of type {wanted}, found type {kind} with {length} bytes")
+            if length > MAX_FRAME_BYTES:
+                raise StokerError(f"expected a frame of at most 1 MiB, found type {kind} with {length} bytes")
             data = self._read(length)
-            if kind == FAILED:
-                raise StokerError(data.decode(errors="replace"))
-            if kind == wanted:
-                return data
+            if kind != PING:
+                return kind, data
 
     def _read(self, count: int) -> bytes:
         data = self._input.read(count)

@@ -182,6 +182,20 @@ class ClusterTest(unittest.TestCase):
             self.assertTrue(os.access(copy / "run", os.X_OK))
         self.assertRaisesRegex(stoker.StokerError, "there is no", job.download, "missing")
 
+    def test_an_array_is_downloaded_through_one_tunnel(self) -> None:
+        run = 'i=$STOKER_ARRAY_TASK_ID; [ "$i" = 2 ] || echo "$i" > "$STOKER_OUTPUT_DIR/n"'
+        job = self.client.submit(run=run, array="1-4")
+        job.wait(60, check=True)
+        Path("out").mkdir()
+        Path("out/3").touch()
+        transport = self.client._transport
+        with patch.object(transport, "tunnel", wraps=transport.tunnel) as tunnels:
+            refusal = rf"(?s)not copied: 2\n{job.id}_2: .*\n{job.id}_3: "
+            self.assertRaisesRegex(stoker.StokerError, refusal, job.download, "n", "out")
+        self.assertEqual(tunnels.call_count, 1)
+        self.assertEqual([Path(f"out/{index}/n").read_text() for index in (1, 4)], ["1\n", "4\n"])
+        self.assertEqual((job.download(to="all") / "3/n").read_text(), "3\n")
+
     def test_an_upload_has_the_id_of_a_fresh_read_and_reads_only_after_an_edit(self) -> None:
         Path("in").mkdir()
         Path("in/weights").write_bytes(bytes(20 << 20))

@@ -253,7 +253,7 @@ public final class Jobs extends Resources<Job> {
 
     /// {@return a tunnel to one of a job's workers}
     ///
-    /// @param kind `exec`, `stdin`, `port` or `files`
+    /// @param kind `exec`, `stdin`, `port`, `files` or `task-files`
     public Frames tunnel(String id, String kind, Query query) {
         Endpoint target = collection().at(id).at(kind).with(query);
         return target.server().tunnel(target.path());

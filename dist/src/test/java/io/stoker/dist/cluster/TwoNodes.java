@@ -10,9 +10,11 @@ import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.port.Controller;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +97,13 @@ final class TwoNodes implements AutoCloseable {
     /// Ends the agent of `n2`; its workers live on.
     void loseSecond() {
         second.close();
+    }
+
+    /// {@return the controller, for a test that watches what the API asks of it}
+    Controller controller() throws ReflectiveOperationException {
+        Field shell = ClusterProcess.class.getDeclaredField("shell");
+        shell.setAccessible(true);
+        return (Controller) shell.get(first);
     }
 
     String url() {

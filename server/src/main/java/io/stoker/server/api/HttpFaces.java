@@ -209,7 +209,7 @@ public final class HttpFaces implements AutoCloseable {
                         new JobSetRoutes(asking),
                         new TaskRoutes(guarded.views()),
                         new LogRoutes(guarded),
-                        new TunnelRoutes(guarded, whole, tokens::stillLetsIn),
+                        new TunnelRoutes(guarded, whole, caller, tokens::stillLetsIn),
                         uploads,
                         new EstimateRoutes(guarded, turns),
                         new WhatIfRoutes(guarded, whatIf),

@@ -295,6 +295,14 @@ final class PartSources implements ResultSource, AutoCloseable {
         }
     }
 
+    /// Keeps only the tunnels, for the parts of another job.
+    void forgetParts() {
+        known.clear();
+        chosen.clear();
+        workers.clear();
+        versions.clear();
+    }
+
     @Override
     public void close() {
         tunnels.values().forEach(Exchange::close);

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 /// One look of a user at a job's result: its merged list of files, and their bytes. For one thread.
 public final class ResultReading implements AutoCloseable {
     private final PartSources sources;
+    private final Runnable release;
     private final ResultViews results;
     private final JobImage job;
     private final JobResult result;
@@ -42,8 +43,36 @@ public final class ResultReading implements AutoCloseable {
     private final List<String> skipped = new ArrayList<>();
     private MergedResult merged = new MergedResult(List.of(), List.of(), List.of());
 
-    private ResultReading(Controller controller, JobImage job, JobResult result, RunResult run) {
-        this.sources = new PartSources(controller);
+    /// Reads the results of many jobs, one after the other, through one tunnel to each node.
+    public static final class Series implements AutoCloseable {
+        private final Controller controller;
+        private final PartSources sources;
+
+        public Series(Controller controller) {
+            this.controller = controller;
+            this.sources = new PartSources(controller);
+        }
+
+        /// {@return the same as [ResultReading#of]} Close it before the next is opened.
+        public Optional<ResultReading> of(JobImage job, AttemptImage attempt) {
+            return ResultReading.of(controller, job, attempt, sources, sources::forgetParts);
+        }
+
+        @Override
+        public void close() {
+            sources.close();
+        }
+    }
+
+    private ResultReading(
+            Controller controller,
+            JobImage job,
+            JobResult result,
+            RunResult run,
+            PartSources sources,
+            Runnable release) {
+        this.sources = sources;
+        this.release = release;
         this.results = new ResultViews(controller.views());
         this.job = job;
         this.result = result;
@@ -56,6 +85,16 @@ public final class ResultReading implements AutoCloseable {
     /// asked for its folders.
     public static Optional<ResultReading> of(
             Controller controller, JobImage job, AttemptImage attempt) {
+        var sources = new PartSources(controller);
+        return of(controller, job, attempt, sources, sources::close);
+    }
+
+    private static Optional<ResultReading> of(
+            Controller controller,
+            JobImage job,
+            AttemptImage attempt,
+            PartSources sources,
+            Runnable release) {
         var results = new ResultViews(controller.views());
         JobResult result = results.of(job);
         Optional<RunResult> run = result.runOf(attempt.number());
@@ -71,7 +110,9 @@ public final class ResultReading implements AutoCloseable {
                                         .map(worker -> worker.allocation().nodeId()))
                         .anyMatch(results::hasOldAgent);
         return run.filter(_ -> isLast && !oldAgent && JobInputs.hasOutputs(job.spec()))
-                .map(one -> new ResultReading(controller, job, result, one).list(attempt));
+                .map(one ->
+                        new ResultReading(controller, job, result, one, sources, release)
+                                .list(attempt));
     }
 
     private ResultReading list(AttemptImage attempt) {
@@ -195,6 +236,6 @@ public final class ResultReading implements AutoCloseable {
 
     @Override
     public void close() {
-        sources.close();
+        release.run();
     }
 }

@@ -87,6 +87,7 @@ final class ApiTour {
                 GET /api/v1/jobs/1/stdin
                 GET /api/v1/jobs/1/stdout
                 GET /api/v1/jobs/1/files
+                GET /api/v1/jobs/1/task-files
                 GET /api/v1/jobs/1/outputs
                 DELETE /api/v1/jobs/1/outputs
                 GET /api/v1/uploads

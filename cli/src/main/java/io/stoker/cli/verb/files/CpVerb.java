@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.files;
 
-import io.stoker.api.array.TaskSummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -13,7 +12,6 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
-import io.stoker.client.wire.ClientException;
 import io.stoker.model.VersionName;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.NodePaths;
@@ -38,12 +36,6 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker cp`: fetches a file or folder of a running or ended job.
 public final class CpVerb extends NamedVerb {
-    private static final List<ClientException.Kind> OF_ALL_TASKS =
-            List.of(
-                    ClientException.Kind.NOT_ALLOWED,
-                    ClientException.Kind.NO_CONTROLLER,
-                    ClientException.Kind.UNTRUSTED);
-
     public CpVerb() {
         super(
                 "cp",
@@ -179,32 +171,33 @@ public final class CpVerb extends NamedVerb {
             Path local,
             Arguments arguments,
             Session session) {
-        List<TaskSummary> all = client.jobs().tasks(source[0], Integer.MAX_VALUE).values();
-        List<TaskSummary> ran = all.stream().filter(task -> task.attempt() > 0).toList();
         List<Copied> copied = new ArrayList<>();
-        for (TaskSummary task : ran) {
-            try {
-                copied.add(
-                        copy(
-                                client,
-                                new String[] {task.name(), source[1]},
-                                query,
-                                local.resolve("" + task.index()),
-                                true,
-                                session));
-            } catch (CliFailure | ClientException failed) {
-                if (failed instanceof ClientException refused
-                        && OF_ALL_TASKS.contains(refused.kind())) {
-                    throw refused;
+        int ran = 0;
+        int all;
+        try (Frames frames = client.jobs().tunnel(source[0], "task-files", query)) {
+            Frames.Frame next = nextTask(frames);
+            for (; next.type() == Frames.Type.START; next = nextTask(frames)) {
+                ran++;
+                String index = Integer.toString(number(next));
+                try {
+                    copied.add(unpack(frames, source[1], local.resolve(index), true, session));
+                } catch (IOException failed) {
+                    session.fail(
+                            new CliFailure(
+                                    ExitCode.FAILURE,
+                                    "task %s_%s: %s"
+                                            .formatted(
+                                                    source[0],
+                                                    index,
+                                                    ArchiveReader.describe(failed))));
                 }
-                CliFailure failure =
-                        failed instanceof ClientException refused
-                                ? CliFailure.of(refused)
-                                : (CliFailure) failed;
-                session.fail(
-                        failure.reworded(
-                                "task %s: %s".formatted(task.name(), failed.getMessage())));
             }
+            all = number(next);
+        } catch (IOException broken) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "job %s: the copy broke off after %s; try again"
+                            .formatted(source[0], Plural.of(copied.size(), "task")));
         }
         session.say(
                 "Copied %s (%s) of %d of %s to %s.%s"
@@ -212,15 +205,32 @@ public final class CpVerb extends NamedVerb {
                                 Plural.of(copied.stream().mapToLong(Copied::files).sum(), "file"),
                                 size(copied.stream().mapToLong(Copied::bytes).sum()),
                                 copied.size(),
-                                Plural.of(all.size(), "task"),
+                                Plural.of(all, "task"),
                                 local,
-                                ran.size() < all.size()
+                                ran < all
                                         ? " Not run, or no longer recorded: %d."
-                                                .formatted(all.size() - ran.size())
+                                                .formatted(all - ran)
                                         : ""));
         printTotals(copied, local, arguments, session);
         boolean nothing = copied.stream().allMatch(one -> one.files() == 0 && source[1].isEmpty());
-        return nothing || copied.size() < ran.size() ? ExitCode.FAILURE : ExitCode.OK;
+        return nothing || copied.size() < ran ? ExitCode.FAILURE : ExitCode.OK;
+    }
+
+    /// {@return the start of the next task, or the end of all} It skips the rest of a failed one.
+    private static Frames.Frame nextTask(Frames frames) throws IOException {
+        Frames.Frame frame;
+        do {
+            frame = frames.read();
+        } while (frame.type() != Frames.Type.START && frame.type() != Frames.Type.END);
+        return frame;
+    }
+
+    private static int number(Frames.Frame frame) throws IOException {
+        try {
+            return Integer.parseInt(frame.text());
+        } catch (NumberFormatException malformed) {
+            throw new IOException(malformed);
+        }
     }
 
     private static Copied copy(
@@ -247,33 +257,39 @@ public final class CpVerb extends NamedVerb {
             boolean folder,
             Session session) {
         try (Frames frames = tunnel.get()) {
-            Path target = target(local, folder, path);
-            ArchiveReader.Totals totals =
-                    new ArchiveReader(
-                                    new PieceInput(() ->
-                                            Optional.of(
-                                                    ChunkSender.expect(frames, Frames.Type.DATA)
-                                                            .bytes())),
-                                    FileRights.OWN)
-                            .unpack(target);
-            totals.notes().forEach(session::say);
-            List<String> missing = ChunkSender.expect(frames, Frames.Type.EXIT).words();
-            missing.stream()
-                    .filter(word -> !word.isEmpty())
-                    .forEach(word ->
-                            session.say(
-                                    FolderEntry.deletionIn(word)
-                                            .map(why -> "note: " + why)
-                                            .orElseGet(() -> skipped(word))));
-            return new Copied(
-                    totals.files(),
-                    totals.bytes(),
-                    target,
-                    missing.stream().anyMatch(one -> FolderEntry.deletionIn(one).isPresent()));
+            return unpack(frames, path, local, folder, session);
         } catch (IOException failed) {
             throw new CliFailure(
                     ExitCode.FAILURE, "%s: %s".formatted(owner, ArchiveReader.describe(failed)));
         }
+    }
+
+    private static Copied unpack(
+            Frames frames, String path, Path local, boolean folder, Session session)
+            throws IOException {
+        Path target = target(local, folder, path);
+        ArchiveReader.Totals totals =
+                new ArchiveReader(
+                                new PieceInput(() ->
+                                        Optional.of(
+                                                ChunkSender.expect(frames, Frames.Type.DATA)
+                                                        .bytes())),
+                                FileRights.OWN)
+                        .unpack(target);
+        totals.notes().forEach(session::say);
+        List<String> missing = ChunkSender.expect(frames, Frames.Type.EXIT).words();
+        missing.stream()
+                .filter(word -> !word.isEmpty())
+                .forEach(word ->
+                        session.say(
+                                FolderEntry.deletionIn(word)
+                                        .map(why -> "note: " + why)
+                                        .orElseGet(() -> skipped(word))));
+        return new Copied(
+                totals.files(),
+                totals.bytes(),
+                target,
+                missing.stream().anyMatch(one -> FolderEntry.deletionIn(one).isPresent()));
     }
 
     /// As with `cp`, an existing folder gets the source under its name: the one that was asked for,

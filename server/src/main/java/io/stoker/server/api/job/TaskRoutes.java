@@ -49,15 +49,7 @@ public record TaskRoutes(Views views) implements ResourceApi {
     }
 
     private Reply list(Request request) {
-        JobImage array = views.shown(JobNumbers.job(request, views));
-        if (array.tasks().isEmpty()) {
-            throw new ProblemException(
-                    Problem.of(
-                            new Rejection.WrongState(
-                                    array.id(),
-                                    array.state(),
-                                    "it is no array; submit one with `array` or `matrix`")));
-        }
+        JobImage array = array(request);
         int count = array.spec().array().orElseThrow().count();
         Listing listing = Listing.of(request.query());
         int from = Math.min(listing.offset(), count);
@@ -77,6 +69,20 @@ public record TaskRoutes(Views views) implements ResourceApi {
                 places,
                 place -> summary(array, place, matrix, records),
                 new Listing.Rest(next, count - to, count));
+    }
+
+    /// {@return the array that the path names}
+    public JobImage array(Request request) {
+        JobImage array = views.shown(JobNumbers.job(request, views));
+        if (array.tasks().isEmpty()) {
+            throw new ProblemException(
+                    Problem.of(
+                            new Rejection.WrongState(
+                                    array.id(),
+                                    array.state(),
+                                    "it is no array; submit one with `array` or `matrix`")));
+        }
+        return array;
     }
 
     /// {@return the jobs that have a record, with one query of the history}

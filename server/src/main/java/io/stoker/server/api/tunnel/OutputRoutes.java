@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -143,27 +144,42 @@ final class OutputRoutes {
 
     /// {@return the path of a request, as a result has it}
     static String path(Request request) {
-        return Stream.of(request.query().value("path").orElse("").split("/"))
+        return path(request.query());
+    }
+
+    static String path(Request.Query query) {
+        return Stream.of(query.value("path").orElse("").split("/"))
                 .filter(name -> !name.isEmpty() && !name.equals("."))
                 .collect(Collectors.joining("/"));
     }
 
     /// {@return the result, unless one worker's node answers the request}
     private Optional<ResultReading> reading(Request request, TunnelRequest target) {
+        return reading(
+                JobNumbers.job(request, controller.views()),
+                request.query(),
+                target,
+                (job, attempt) -> ResultReading.of(whole, job, attempt));
+    }
+
+    Optional<ResultReading> reading(
+            JobImage job,
+            Request.Query query,
+            TunnelRequest target,
+            BiFunction<JobImage, AttemptImage, Optional<ResultReading>> reader) {
         controller.requireAccess(target);
-        if (request.query().value("rank").isPresent()
-                || request.query().value("path").filter(path -> path.startsWith("/")).isPresent()) {
+        if (query.value("rank").isPresent()
+                || query.value("path").filter(path -> path.startsWith("/")).isPresent()) {
             return Optional.empty();
         }
-        JobImage job = JobNumbers.job(request, controller.views());
         Optional<ResultReading> reading =
                 job.attempts().stream()
                         .filter(attempt -> attempt.epoch() == target.epoch())
                         .findAny()
-                        .flatMap(attempt -> ResultReading.of(whole, job, attempt));
+                        .flatMap(attempt -> reader.apply(job, attempt));
         // The node knows when and why it has deleted files, and has those of the upload.
         if (reading.isPresent()
-                && reading.get().below(path(request)).isEmpty()
+                && reading.get().below(path(query)).isEmpty()
                 && (reading.get().missing().isEmpty() || reading.get().isGone())
                 && results.isUp(target.nodeId())) {
             reading.get().close();
@@ -183,16 +199,16 @@ final class OutputRoutes {
         return tunnels.connect(
                 request.caller(),
                 target,
-                () -> reading(request, target).map(reading -> send(reading, request, exact)));
+                () ->
+                        reading(request, target)
+                                .map(reading ->
+                                        LocalTunnel.open(frames ->
+                                                send(reading, request.query(), exact, frames))));
     }
 
     private Duplex openCheckpoint(Request request, TunnelRequest target, boolean exact) {
         controller.requireAccess(target);
-        for (String name : List.of("rank", "attempt", "partial")) {
-            if (request.query().value(name).isPresent()) {
-                throw Problem.parameter(name, "the newest checkpoint is sent whole; leave it out");
-            }
-        }
+        requireWholeCheckpoint(request.query());
         JobImage job = JobNumbers.job(request, controller.views());
         var reading = new FolderReading(whole, path(request), exact);
         return tunnels.connect(
@@ -201,17 +217,24 @@ final class OutputRoutes {
                 () -> Optional.of(LocalTunnel.open(frames -> reading.sendCheckpoint(job, frames))));
     }
 
-    private Duplex send(ResultReading reading, Request request, boolean exact) {
-        String path = path(request);
-        Optional<String> refusal = refusal(reading, path, request.query().flag("partial"));
-        return LocalTunnel.open(frames -> {
-            try (reading) {
-                if (refusal.isPresent()) {
-                    throw new IOException(reading.resumeNodes(whole).orElse(refusal.get()));
-                }
-                reading.send(path, exact, frames);
+    static void requireWholeCheckpoint(Request.Query query) {
+        for (String name : List.of("rank", "attempt", "partial")) {
+            if (query.value(name).isPresent()) {
+                throw Problem.parameter(name, "the newest checkpoint is sent whole; leave it out");
             }
-        });
+        }
+    }
+
+    /// Sends an archive, and closes the reading.
+    void send(ResultReading reading, Request.Query query, boolean exact, Frames frames)
+            throws IOException {
+        try (reading) {
+            if (refusal(reading, path(query), query.flag("partial")).orElse(null)
+                    instanceof String why) {
+                throw new IOException(reading.resumeNodes(whole).orElse(why));
+            }
+            reading.send(path(query), exact, frames);
+        }
     }
 
     private static Optional<String> refusal(ResultReading reading, String path, boolean partial) {

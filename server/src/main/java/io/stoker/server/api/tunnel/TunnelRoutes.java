@@ -16,6 +16,7 @@ import io.stoker.model.result.JobResult;
 import io.stoker.model.result.RunResult;
 import io.stoker.model.worker.WorkerState;
 import io.stoker.protocol.files.ChunkSender;
+import io.stoker.server.access.Caller;
 import io.stoker.server.access.Identity;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.job.JobShape;
@@ -48,6 +49,7 @@ public final class TunnelRoutes implements ResourceApi {
 
     private static final String STDIN = "stdin";
     private static final String STDOUT = "stdout";
+    private static final String TASK_FILES = "task-files";
     private static final int MAX_TUNNELS = 2_000;
     private static final int MAX_TUNNELS_OF_USER = 250;
     private static final long RECHECK_MILLIS = 2_000;
@@ -55,14 +57,20 @@ public final class TunnelRoutes implements ResourceApi {
     private final Controller controller;
     private final Predicate<Identity> stillLetsIn;
     private final OutputRoutes outputs;
+    private final TaskFiles tasks;
     private final NamedResultRoutes named;
     private final Consoles consoles =
             new Consoles(request -> connect(request.caller(), target(request, "exec")));
     private final Map<String, Integer> open = new HashMap<>();
 
     /// @param stillLetsIn whether a token has neither expired nor been revoked
-    public TunnelRoutes(Controller controller, Controller whole, Predicate<Identity> stillLetsIn) {
+    public TunnelRoutes(
+            Controller controller,
+            Controller whole,
+            Caller caller,
+            Predicate<Identity> stillLetsIn) {
         this.outputs = new OutputRoutes(controller, whole, this);
+        this.tasks = new TaskFiles(controller, whole, caller, this, outputs);
         this.named = new NamedResultRoutes(controller, whole, this);
         this.controller = controller;
         this.stillLetsIn = stillLetsIn;
@@ -102,26 +110,22 @@ public final class TunnelRoutes implements ResourceApi {
                                 "one of the job's last attempts; default the newest"),
                 route("port", "connects to a port that a worker listens on")
                         .query("port", "string", "a number, or a name from the job's `ports`"),
-                route(
-                                OutputRoutes.FILES,
-                                "sends a file or directory that a running or ended job has made")
-                        .query(
-                                "path",
-                                "string",
-                                "relative to its outputs, or to its own working directory")
-                        .query(
-                                "attempt",
-                                "integer",
-                                "one of the job's last attempts; default the newest")
-                        .query("partial", "boolean", "send what can be read of a partial result")
-                        .query(
-                                "checkpoint",
-                                "boolean",
-                                "send its newest checkpoint in place of its result")
-                        .query(
-                                "exact",
-                                "boolean",
-                                "also send times and hard links, for a client that reads them"));
+                filesRoute(
+                        OutputRoutes.FILES,
+                        "sends a file or directory that a running or ended job has made"),
+                filesRoute(TASK_FILES, "sends the same of each task of an array that has run"));
+    }
+
+    private Route filesRoute(String kind, String what) {
+        return route(kind, what)
+                .query("path", "string", "relative to its outputs, or to its own working directory")
+                .query("attempt", "integer", "one of the job's last attempts; default the newest")
+                .query("partial", "boolean", "send what can be read of a partial result")
+                .query("checkpoint", "boolean", "send its newest checkpoint in place of its result")
+                .query(
+                        "exact",
+                        "boolean",
+                        "also send times and hard links, for a client that reads them");
     }
 
     private Route route(String kind, String what) {
@@ -235,6 +239,9 @@ public final class TunnelRoutes implements ResourceApi {
 
     private Reply open(Request request, String kind) {
         requireUpgrade(request);
+        if (kind.equals(TASK_FILES)) {
+            return tasks.open(request);
+        }
         if (kind.equals(OutputRoutes.FILES)) {
             return new Reply.Tunnel(outputs.open(request, request.query().flag("exact")));
         }
