@@ -8,6 +8,7 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +33,17 @@ public final class RecordJson {
     private record Layout(
             Constructor<?> constructor,
             RecordComponent[] components,
-            String[] names,
+            Map<String, Integer> places,
             Type[] types,
             @Nullable Object[] missing) {
         static Layout of(Class<?> type) {
             RecordComponent[] components = type.getRecordComponents();
             Class<?>[] types = new Class<?>[components.length];
             Arrays.setAll(types, i -> components[i].getType());
-            String[] names = new String[components.length];
-            Arrays.setAll(names, i -> name(components[i]));
+            Map<String, Integer> places = new HashMap<>();
+            for (RecordComponent component : components) {
+                places.put(name(component), places.size());
+            }
             Type[] generic = new Type[components.length];
             Arrays.setAll(generic, i -> components[i].getGenericType());
             // Most fields of a list's items are missing, so their values are made once.
@@ -48,7 +51,7 @@ public final class RecordJson {
             Arrays.setAll(missing, i -> value(Json.NULL, generic[i], false));
             try {
                 return new Layout(
-                        type.getDeclaredConstructor(types), components, names, generic, missing);
+                        type.getDeclaredConstructor(types), components, places, generic, missing);
             } catch (NoSuchMethodException impossible) {
                 throw new IllegalStateException(impossible);
             }
@@ -69,12 +72,13 @@ public final class RecordJson {
     private static <T> T read(Json json, Class<T> type, boolean request) {
         Layout layout = LAYOUTS.get(type);
         @Nullable Object[] values = layout.missing().clone();
-        String[] names = layout.names();
-        Map<String, Json> members = json.fields();
-        for (int i = 0; i < values.length; i++) {
-            Json member = members.get(names[i]);
-            if (member != null || request) {
-                values[i] = value(member == null ? Json.NULL : member, layout.types()[i], request);
+        if (request) {
+            Arrays.setAll(values, i -> value(Json.NULL, layout.types()[i], true));
+        }
+        // A list's item has few of its record's components.
+        for (Map.Entry<String, Json> member : json.fields().entrySet()) {
+            if (layout.places().get(member.getKey()) instanceof Integer place) {
+                values[place] = value(member.getValue(), layout.types()[place], request);
             }
         }
         try {

@@ -334,15 +334,14 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
         if (header) {
             session.out().println(String.join(",", titles));
         }
+        var lines = new StringBuilder();
         for (T item : items) {
-            session.out()
-                    .println(
-                            String.join(
-                                    ",",
-                                    ordered.stream()
-                                            .map(column -> CsvText.field(column.text(item)))
-                                            .toList()));
+            for (int i = 0; i < ordered.size(); i++) {
+                lines.append(i == 0 ? "" : ",").append(CsvText.field(ordered.get(i).text(item)));
+            }
+            lines.append(System.lineSeparator());
         }
+        session.out().print(lines);
     }
 
     private static String dashed(String cell) {

@@ -47,6 +47,15 @@ class ListingsTest {
     }
 
     @Test
+    void aListOfNamesAsksForThreeFields() {
+        server.on(ACTIVE, Jobs.list(Jobs.running(7)));
+
+        assertThat(shell.run("jobs", "-o", "name").out()).isEqualTo("job/7\n");
+        assertThat(server.last().path().replace("%2C", ","))
+                .contains("fields=metadata.id,status.state,status.tasks.pending&");
+    }
+
+    @Test
     void listsJobsAsTable() {
         server.on(ACTIVE, Jobs.list(Jobs.running(7), Jobs.job(12, "sweep", "PENDING", WAITING)));
 

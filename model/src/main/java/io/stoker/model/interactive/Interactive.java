@@ -24,6 +24,9 @@ public record Interactive(List<String> ports, long idleMillis) {
 
     /// Users can set these labels themselves, so what is malformed is left out.
     public static Interactive of(Map<String, String> labels) {
+        if (!labels.containsKey(PORTS) && !labels.containsKey(IDLE_SECONDS)) {
+            return new Interactive(List.of(), 0);
+        }
         String idle = labels.getOrDefault(IDLE_SECONDS, "");
         return new Interactive(
                 Stream.of(labels.getOrDefault(PORTS, "").split(","))
@@ -40,9 +43,6 @@ public record Interactive(List<String> ports, long idleMillis) {
         if (job.workload() instanceof Workload.Script script
                 && script.text().stripTrailing().endsWith(HOLD)) {
             return true;
-        }
-        if (!job.labels().containsKey(PORTS) && !job.labels().containsKey(IDLE_SECONDS)) {
-            return false;
         }
         Interactive parts = of(job.labels());
         return parts.idleMillis() > 0

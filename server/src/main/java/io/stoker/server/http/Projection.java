@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -8,8 +9,11 @@ import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class Projection {
 
     private final Map<String, Projection> children = new LinkedHashMap<>();
+
+    /// A list's items have the same class, so its properties are looked up once.
+    private final Map<Class<?>, List<Field>> fieldsByClass = new HashMap<>();
+
+    private record Field(SerializedString name, Property property, Projection below) {}
 
     private Projection() {}
 
@@ -87,12 +96,10 @@ public final class Projection {
             serializers.defaultSerializeValue(value, out);
         } else if (value instanceof Record owner) {
             out.writeStartObject();
-            for (Map.Entry<String, Projection> child : children.entrySet()) {
-                for (Property property : Property.all(owner.getClass())) {
-                    if (property.name().equals(child.getKey()) && property.isPresentIn(owner)) {
-                        out.writeFieldName(property.name());
-                        child.getValue().write(property.valueIn(owner), out, serializers);
-                    }
+            for (Field field : fieldsByClass.computeIfAbsent(owner.getClass(), this::fieldsOf)) {
+                if (field.property().isPresentIn(owner)) {
+                    out.writeFieldName(field.name());
+                    field.below().write(field.property().valueIn(owner), out, serializers);
                 }
             }
             out.writeEndObject();
@@ -105,6 +112,17 @@ public final class Projection {
         } else {
             serializers.defaultSerializeValue(of(Json.tree(value)), out);
         }
+    }
+
+    private List<Field> fieldsOf(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        children.forEach((name, below) ->
+                Property.all(type).stream()
+                        .filter(property -> property.name().equals(name))
+                        .forEach(property ->
+                                fields.add(
+                                        new Field(new SerializedString(name), property, below))));
+        return fields;
     }
 
     /// {@return what is left of the value}

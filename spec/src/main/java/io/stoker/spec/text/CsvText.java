@@ -7,11 +7,14 @@ public final class CsvText {
     private static final Pattern FORMULA = Pattern.compile("'*\\s*[=+\\-@]");
     private static final Pattern HARMLESS = Pattern.compile("-|[+-]?[\\d.]+");
 
+    private static final String QUOTED = ",;\t\"\n\r";
+
     private CsvText() {}
 
     /// {@return the text with an apostrophe in front if it could begin a formula}
     public static String guard(String text) {
-        return FORMULA.matcher(text).lookingAt() && !HARMLESS.matcher(text).matches()
+        boolean word = text.isEmpty() || Character.isLetterOrDigit(text.charAt(0));
+        return !word && FORMULA.matcher(text).lookingAt() && !HARMLESS.matcher(text).matches()
                 ? "'" + text
                 : text;
     }
@@ -26,8 +29,10 @@ public final class CsvText {
     /// {@return the text as one field of a line, guarded and quoted as needed}
     public static String field(String text) {
         String cell = guard(text);
-        boolean plain =
-                !cell.startsWith("#") && cell.chars().noneMatch(c -> ",;\t\"\n\r".indexOf(c) >= 0);
+        boolean plain = !cell.startsWith("#");
+        for (int i = 0; plain && i < QUOTED.length(); i++) {
+            plain = cell.indexOf(QUOTED.charAt(i)) < 0;
+        }
         return plain ? cell : '"' + cell.replace("\"", "\"\"") + '"';
     }
 }

@@ -107,6 +107,12 @@ public final class JobsVerb extends NamedVerb {
                 arguments.text("--state").orElse("").toUpperCase(Locale.ROOT).split(",", -1));
     }
 
+    private static Query narrow(Query query, Listing<Job> listing, OutputFormat format) {
+        return format == OutputFormat.NAME
+                ? query.with("fields", "metadata.id,status.state,status.tasks.pending")
+                : listing.narrow(query, format);
+    }
+
     private static Query withWaitingTasks(Query query, Arguments arguments, OutputFormat format) {
         return states(arguments).contains("PENDING")
                 ? query.with("waitingTasks", format.forPeople() ? "grouped" : "each")
@@ -145,7 +151,7 @@ public final class JobsVerb extends NamedVerb {
         Function<StokerClient, Query> query =
                 client ->
                         withWaitingTasks(
-                                listing.narrow(filters(arguments, client, session), format),
+                                narrow(filters(arguments, client, session), listing, format),
                                 arguments,
                                 format);
         var all =
