@@ -100,9 +100,9 @@ export const SCREENS = [
     key: 'l',
     daily: true,
     offered: maySubmit,
-    view: () => html`<results-screen></results-screen>`,
+    view: (name) => html`<results-screen .name=${name}></results-screen>`,
     topics: () => [],
-    cli: () => 'stoker results',
+    cli: (name, { owner }) => (name ? `stoker result ${quoted(owner ? `${owner}/${name}` : name)}` : 'stoker results'),
     icon: 'M8 1.5l5.5 3v7l-5.5 3-5.5-3v-7zM2.5 4.5L8 7.5l5.5-3M8 7.5v7',
   },
   {

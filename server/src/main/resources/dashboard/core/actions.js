@@ -40,7 +40,7 @@ async function chooseStart({ metadata, status: { checkpoint: { step, path, node 
 export async function onJobs(verb, jobs) {
   const ids = jobs.map((j) => j.metadata.id);
   const running = jobs.filter((j) => ['RUNNING', 'SCHEDULED'].includes(j.status.state)).length;
-  const what = ids.length === 1 ? `Job ${ids[0]}` : plural(ids.length, 'job');
+  const what = ids.length === 1 ? `Job ${jobs[0].metadata.task?.name ?? ids[0]}` : plural(ids.length, 'job');
   if (verb === 'cancel' || (verb === 'requeue' && running)) {
     const names = jobs.map(({ metadata }) => `${metadata.task?.name ?? metadata.id} ${metadata.name}`).join(', ');
     const agreed = await confirm({
@@ -85,9 +85,6 @@ export const undrain = (node) => attempt(`${node.metadata.name} ${node.status.st
 
 export const queueVerb = (name, verb) => attempt(`Queue ${name} ${verb === 'pause' ? 'paused' : 'resumed'}`, () =>
   post(`/api/v1/queues/${encodeURIComponent(name)}/${verb}`));
-
-export const injectFault = (fault) => attempt(
-  `Fault sent to ${fault.node}; it shows when the node reports it`, () => post('/api/v1/faults', fault));
 
 export const clearFault = (id) => attempt(`Fault ${id} cleared; a silent node returns only when its agent does`, () => post(`/api/v1/faults/${id}/clear`));
 

@@ -15,7 +15,6 @@ const SERIES = {
   submitted: (c) => c.rates.submittedPerMinute,
   finished: (c) => c.rates.finishedPerMinute,
   failed: (c) => c.rates.failedPerMinute,
-  faults: (c) => c.openFaults,
   available: (c) => c.gpus.total - c.gpus.down - c.gpus.faulted - c.gpus.suspect - c.gpus.notReady,
 };
 
@@ -69,7 +68,7 @@ async function load() {
     earlier = items.map((s) => ({
       t: Date.parse(s.time), allocated: s.allocatedRatio, busy: s.utilizationRatio,
       pending: s.pending, running: s.running, power: s.powerWatts, submitted: s.rates.submittedPerMinute,
-      finished: s.rates.finishedPerMinute, failed: s.rates.failedPerMinute, faults: s.openFaults, available: s.availableGpus,
+      finished: s.rates.finishedPerMinute, failed: s.rates.failedPerMinute, available: s.availableGpus,
     }));
     samples = samples.filter((s) => s.t > earlier.at(-1).t);
   } catch {

@@ -117,16 +117,9 @@ const HANDLERS = {
     live.layout = data.nodes.map(([id, name, block, rack, gpus]) => ({ id, name, block, rack, gpus }));
   },
   heatmap(data) {
-    live.cells = Uint8Array.fromBase64?.(data.cells) ?? decode(data.cells);
+    live.cells = Uint8Array.from(atob(data.cells), (letter) => letter.charCodeAt(0));
   },
 };
-
-function decode(base64) {
-  const text = atob(base64);
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-  return bytes;
-}
 
 // Newest first, each once. Steps of single workers stay on the page of their job.
 export function addEvents(items) {

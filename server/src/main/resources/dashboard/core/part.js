@@ -10,24 +10,20 @@ export class Part extends LitElement {
   createRenderRoot() {
     return this;
   }
+
+  // Listens while this part is on the page.
+  listen(source, topic, listener) {
+    this.addController({
+      hostConnected: () => source.addEventListener(topic, listener),
+      hostDisconnected: () => source.removeEventListener(topic, listener),
+    });
+  }
 }
 
 // Renders its host again whenever one of `topics` of `source` changes.
 export class Watch {
   constructor(host, source, ...topics) {
-    this.host = host;
-    this.source = source;
-    this.topics = topics;
-    this.changed = () => this.host.requestUpdate();
-    host.addController(this);
-  }
-
-  hostConnected() {
-    for (const topic of this.topics) this.source.addEventListener(topic, this.changed);
-  }
-
-  hostDisconnected() {
-    for (const topic of this.topics) this.source.removeEventListener(topic, this.changed);
+    for (const topic of topics) host.listen(source, topic, () => host.requestUpdate());
   }
 }
 
@@ -35,18 +31,17 @@ export class Watch {
 // while the next one is under way; a newer request wins over an older one.
 export class Fresh {
   constructor(host, load, everyMillis = 0) {
+    this.value = undefined;
+    this.problem = undefined;
     this.host = host;
     this.load = load;
     this.everyMillis = everyMillis;
-    this.value = undefined;
-    this.problem = undefined;
     // An error must not outlast the outage that caused it.
-    this.retry = () => { if (this.problem && live.state === 'live') this.refresh(); };
+    host.listen(live, 'state', () => { if (this.problem && live.state === 'live') this.refresh(); });
     host.addController(this);
   }
 
   hostConnected() {
-    live.addEventListener('state', this.retry);
     this.refresh();
     if (this.everyMillis) {
       this.timer = setInterval(() => {
@@ -56,7 +51,6 @@ export class Fresh {
   }
 
   hostDisconnected() {
-    live.removeEventListener('state', this.retry);
     clearInterval(this.timer);
     this.abort?.abort();
   }

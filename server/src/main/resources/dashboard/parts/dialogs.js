@@ -10,20 +10,8 @@ class DialogHost extends Part {
 
   constructor() {
     super();
-    this.asks = (event) => { this.question = event.detail; };
-    this.helps = () => { this.help = true; };
-  }
-
-  connectedCallback() {
-    super.connectedCallback();
-    says.addEventListener('question', this.asks);
-    keys.addEventListener('help', this.helps);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    says.removeEventListener('question', this.asks);
-    keys.removeEventListener('help', this.helps);
+    this.listen(says, 'question', (event) => { this.question = event.detail; });
+    this.listen(keys, 'help', () => { this.help = true; });
   }
 
   updated() {
@@ -69,17 +57,7 @@ class ToastStack extends Part {
   constructor() {
     super();
     this.toasts = [];
-    this.told = (event) => this.add(event.detail);
-  }
-
-  connectedCallback() {
-    super.connectedCallback();
-    says.addEventListener('toast', this.told);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    says.removeEventListener('toast', this.told);
+    this.listen(says, 'toast', (event) => this.add(event.detail));
   }
 
   add(toast) {

@@ -1,5 +1,8 @@
 import { Part, html, polled } from '../core/part.js';
-import { drain, injectFault, undrain } from '../core/actions.js';
+import { drain, undrain } from '../core/actions.js';
+import { post } from '../core/api.js';
+import { tell } from '../core/says.js';
+import { send } from './fields.js';
 import { FAULT_KINDS, faultKind } from '../core/states.js';
 import { empty } from './marks.js';
 
@@ -33,13 +36,10 @@ class FaultForm extends Part {
       <button class="primary">Inject fault</button></form>`;
   }
 
-  async send(event, node) {
-    event.preventDefault();
-    const form = new FormData(event.target);
-    const fault = { kind: this.kind, node: node.metadata.name, durationSeconds: Number(form.get('seconds')) };
-    if (this.kind.startsWith('GPU')) fault.gpu = Number(form.get('gpu'));
-    if (form.get('message').trim()) fault.message = form.get('message').trim();
-    await injectFault(fault);
+  async send(event, { metadata: { name } }) {
+    if (await send(event, ({ kind, gpu, seconds, message }) => post('/api/v1/faults', { kind, node: name, gpu: gpu && Number(gpu), durationSeconds: Number(seconds), message }))) {
+      tell(`Fault sent to ${name}; it shows when the node reports it`);
+    }
   }
 }
 customElements.define('fault-form', FaultForm);

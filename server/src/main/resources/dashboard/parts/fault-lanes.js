@@ -8,7 +8,7 @@ const MOST_LANES = 24;
 const MAX_TICKS = 6;
 const TICK_PIXELS = 170;
 
-// Faults over time: one lane a node, a bar from report to recovery, a tick where it recovered.
+// Faults over time: one lane a node, a bar from its report until it was closed.
 class FaultLanes extends Part {
   static properties = { faults: { attribute: false }, minutes: { type: Number }, width: { state: true } };
 
@@ -35,16 +35,18 @@ class FaultLanes extends Part {
     const ticks = Math.max(2, Math.min(MAX_TICKS, Math.floor((this.width - LABEL) / TICK_PIXELS)));
     const from = to - this.minutes * 60_000;
     const shown = this.faults.filter((f) => !f.status.closedAt || Date.parse(f.status.closedAt) > from);
-    const lanes = [...new Set(shown.map((f) => f.spec.node))].sort(byName).slice(0, MOST_LANES);
+    const nodes = [...new Set(shown.map((f) => f.spec.node))];
+    const lanes = nodes.slice(0, MOST_LANES).sort(byName);
     const x = (t) => LABEL + ((Math.max(from, Math.min(to, t)) - from) * (this.width - LABEL - 8)) / (to - from);
-    return html`<div class="lanes" role="img" aria-label=${`${shown.length} faults on ${lanes.length} nodes in the last ${this.minutes} minutes`}>
+    return html`<div class="lanes" role="img" aria-label=${`${shown.length} faults on ${nodes.length} nodes in the last ${this.minutes} minutes`}>
       ${Array.from({ length: ticks }, (_, i) => {
         const at = from + ((to - from) * i) / (ticks - 1);
         return html`<span class="lane-tick faint" data-edge=${i === 0 ? 'first' : i === ticks - 1 ? 'last' : 'inner'} .style=${`left:${x(at)}px`}>${this.minutes > 60 ? dateTime(at) : clock(at)}</span>`;
       })}
       ${lanes.map((node) => html`<div class="lane" .style=${`height:${LANE}px`}><span class="mono muted clip-text">${node}</span>
         ${shown.filter((f) => f.spec.node === node).map((f) => this.bar(f, x, to))}</div>`)}
-      ${lanes.length ? '' : html`<p class="muted lane-none">No fault in this window.</p>`}</div>`;
+      ${lanes.length ? '' : html`<p class="muted lane-none">No fault in this window.</p>`}</div>
+      ${nodes.length > MOST_LANES ? html`<p class="muted">The first ${MOST_LANES} of ${nodes.length} nodes</p>` : ''}`;
   }
 
   bar(fault, x, to) {

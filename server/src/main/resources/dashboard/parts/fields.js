@@ -19,12 +19,6 @@ export const choiceField = (
 ) => html`<label class="field"><span>${label}</span><select name=${name}>
   ${choices.map((one) => html`<option value=${one} .selected=${one === value}>${one || unset}</option>`)}</select></label>`;
 
-/** Returns the fields that are not empty. @param {HTMLFormElement} form */
-export const filled = (form) =>
-  Object.fromEntries(
-    [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value),
-  );
-
 /** @type {Record<string, string>} The server would read a bare number as seconds or MiB. */
 const WITH_UNIT = { limit: '2h', time: '2h', duration: '2h', memory: '16GiB' };
 
@@ -37,7 +31,9 @@ const WITH_UNIT = { limit: '2h', time: '2h', duration: '2h', memory: '16GiB' };
 export async function send(event, action) {
   event.preventDefault();
   const form = /** @type {HTMLFormElement} */ (event.target);
-  const values = filled(form);
+  const values = Object.fromEntries(
+    [...new FormData(form)].map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value),
+  );
   for (const old of form.querySelectorAll('.field-error')) old.remove();
   let errors = Object.keys(WITH_UNIT)
     .filter((name) => Number(values[name]))

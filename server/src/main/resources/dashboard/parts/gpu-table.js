@@ -3,7 +3,7 @@ import { html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { gpuState } from '../core/states.js';
 import { percent, mib, trim, watts } from '../core/format.js';
-import { ownerMark, realmMark } from './marks.js';
+import { ownerMark, realmMark, stateMark } from './marks.js';
 
 export function gpuTable(gpus, withNode = false) {
   return html`<div class="table-wrap" tabindex="0"><table><thead><tr>${withNode ? html`<th>Node</th>` : ''}<th class="num">GPU</th><th>Type</th><th>State</th>
@@ -16,7 +16,7 @@ function gpuRow(gpu, withNode) {
   const state = gpuState(gpu.state);
   return html`<tr>${withNode ? html`<td class="mono"><a href=${link('nodes', '', { q: gpu.node, open: gpu.node })}>${gpu.node}</a> ${ownerMark(gpu.owner)}</td>` : ''}
     <td class="num">${gpu.index}</td><td>${gpu.type} ${gpu.variant ?? ''}</td>
-    <td><span class="state" data-tone=${state.tone} data-shape="square"><i></i>${gpu.state === 'idle' && gpu.reservation ? 'reserved' : state.word}</span></td>
+    <td>${stateMark(gpu.state === 'idle' && gpu.reservation ? 'reserved' : state.word, state.tone, 'square')}</td>
     <td class="num">${gpu.heldMilli ? trim(gpu.heldMilli / 1000, 2) : '–'}</td>
     <td class="num">${percent(t?.utilizationRatio)}</td>
     <td class="num">${t?.memoryUsedBytes != null ? mib(t.memoryUsedBytes / 1_048_576) : '–'} <span class="faint">/ ${mib(gpu.memoryMib)}</span></td>

@@ -4,9 +4,9 @@ import { SCREENS } from '../screens.js';
 
 const PATHS = {
   ...Object.fromEntries(SCREENS.map((screen) => [screen.name, screen.icon])),
-  hold: 'M5.500 3.500v9M10.500 3.500v9',
-  release: 'M5 3.500l7 4.500-7 4.500z',
-  requeue: 'M3 8a5 5 0 105-5H4.500M6.500 1L4.500 3l2 2',
+  hold: 'M5.5 3.5v9M10.5 3.5v9',
+  release: 'M5 3.5l7 4.5-7 4.5z',
+  requeue: 'M3 8a5 5 0 105-5H4.5M6.5 1L4.5 3l2 2',
   cancel: 'M4 4l8 8M12 4l-8 8',
   sun: 'M8 5a3 3 0 100 6 3 3 0 000-6zM8 1v1.5M8 13.5V15M1 8h1.5M13.5 8H15M3 3l1 1M12 12l1 1M13 3l-1 1M4 12l-1 1',
   moon: 'M13 9.5A5.5 5.5 0 016.5 3a5.5 5.5 0 106.5 6.5z',

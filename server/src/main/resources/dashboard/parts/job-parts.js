@@ -4,19 +4,17 @@ import { link } from '../core/router.js';
 import { between, duration, now, trim } from '../core/format.js';
 import { words } from '../core/states.js';
 import { clockMark } from './marks.js';
+import { table } from './table.js';
 
 const MOST_ROWS = 200;
 const time = (text) => (text ? Date.parse(text) : 0);
 
-export function attemptsTable(attempts) {
-  return html`<table><thead><tr><th class="num">#</th><th>Placed</th><th class="num">Ran</th><th>Nodes</th><th>Ended by</th><th>Message</th></tr></thead>
-    <tbody>${[...attempts].reverse().map((a) => html`<tr>
-      <td class="num">${a.number}</td><td>${clockMark(time(a.placedAt))}</td>
-      <td class="num">${a.startedAt ? between(time(a.startedAt), time(a.endedAt)) : '–'}</td>
-      <td class="mono clip">${a.nodes.slice(0, 6).join(' ')}${a.nodes.length > 6 ? ` +${a.nodes.length - 6}` : ''}</td>
-      <td>${a.endedAt ? words(a.cause) : html`<span class="muted">running</span>`}</td>
-      <td class="muted">${a.message}</td></tr>`)}</tbody></table>`;
-}
+export const attemptsTable = (attempts) => table([
+  ['#', (a) => a.number], ['Placed', (a) => clockMark(time(a.placedAt))],
+  ['Ran', (a) => between(time(a.startedAt), time(a.endedAt)), 'num'],
+  ['Nodes', (a) => `${a.nodes.slice(0, 6).join(' ')}${a.nodes.length > 6 ? ` +${a.nodes.length - 6}` : ''}`, 'mono clip'],
+  ['Ended by', (a) => (a.endedAt ? words(a.cause) : 'running')], ['Message', (a) => a.message, 'muted'],
+], attempts.toReversed());
 
 const member = (number) => (number === undefined ? '' : html` <span class="faint" title="member number">m${number}</span>`);
 
@@ -26,13 +24,12 @@ export function replacementsPanel(attempts = []) {
   const sum = (name) => attempts.reduce((all, a) => all + (a.replacements?.[name] ?? 0), 0);
   return html`<section class="panel"><header><h2>Replacements</h2><span class="grow"></span>
     <span>${sum('count')} · ${trim(sum('lostGpuSeconds'))} GPU-s lost · waited ${duration(sum('waitedSeconds'))}</span></header>
-    <div class="body flush"><div class="table-wrap capped" tabindex="0"><table>
-      <thead><tr><th>Began</th><th class="num">Rank</th><th>Nodes</th><th>State</th><th class="num">Took</th><th class="num">Lost GPU-s</th><th>Cause</th></tr></thead>
-      <tbody>${rows.map((r) => html`<tr><td>${clockMark(time(r.requestedAt))}</td><td class="num">${r.rank}</td>
-        <td class="mono">${r.node}${r.successorNode ? ` → ${r.successorNode}` : ''}</td><td>${r.state}</td>
-        <td class="num">${r.lostGpuSeconds === null ? between(time(r.requestedAt), 0) : duration(r.seconds)}</td>
-        <td class="num">${r.lostGpuSeconds === null ? '–' : trim(r.lostGpuSeconds)}</td>
-        <td class="clip" title=${r.message}>${r.message || words(r.cause)}</td></tr>`)}</tbody></table></div></div></section>`;
+    <div class="body flush">${table([
+      ['Began', (r) => clockMark(time(r.requestedAt))], ['Rank', (r) => r.rank, 'num'],
+      ['Nodes', (r) => `${r.node}${r.successorNode ? ` → ${r.successorNode}` : ''}`, 'mono'], ['State', (r) => r.state],
+      ['Took', (r) => (r.lostGpuSeconds === null ? between(time(r.requestedAt)) : duration(r.seconds)), 'num'],
+      ['Lost GPU-s', (r) => (r.lostGpuSeconds === null ? '–' : trim(r.lostGpuSeconds)), 'num'], ['Cause', (r) => r.message || words(r.cause)],
+    ], rows)}</div></section>`;
 }
 
 // Replaced workers have a panel of their own.
@@ -45,13 +42,13 @@ export function workersTable(all) {
   for (const w of all) counts.set(kind(w), (counts.get(kind(w)) ?? 0) + 1);
   const large = all.length > MOST_ROWS;
   const workers = large ? [...all].sort((a, b) => counts.get(kind(a)) - counts.get(kind(b))) : all;
-  return html`${large ? html`<p class="pager">${[...counts].map(([name, n]) => `${n} ${name}`).join(', ')}</p>` : ''}<table><thead><tr><th class="num">Rank</th><th>Node</th><th>GPUs</th><th>State</th><th class="num">Ran</th><th>Ended by</th></tr></thead>
-    <tbody>${workers.slice(0, MOST_ROWS).map((w) => html`<tr>
-      <td class="num">${w.role} ${w.rank}${member(w.memberNumber)}</td><td class="mono"><a href=${link('nodes', '', { q: w.node })}>${w.node}</a></td>
-      <td class="mono">${w.gpus.join(',') || '–'}${w.milliEach && w.milliEach < 1000 ? ` (${w.milliEach / 1000})` : ''}</td>
-      <td>${w.state.toLowerCase()}</td><td class="num">${w.startedAt ? between(time(w.startedAt), time(w.exitedAt)) : '–'}</td>
-      <td class="clip" title=${w.message}>${words(w.cause)}${w.exitCode === null ? '' : ` code ${w.exitCode}`} <span class="muted">${w.message}</span></td></tr>`)}
-    </tbody></table>${workers.length > MOST_ROWS ? html`<p class="pager muted">${MOST_ROWS} of ${workers.length} shown; <code class="mono">stoker job ID -o json</code> has all.</p>` : ''}`;
+  return html`${large ? html`<p class="pager">${[...counts].map(([name, n]) => `${n} ${name}`).join(', ')}</p>` : ''}${table([
+    ['Rank', (w) => html`${w.role} ${w.rank}${member(w.memberNumber)}`, 'one-line'],
+    ['Node', (w) => html`<a href=${link('nodes', '', { q: w.node })}>${w.node}</a>`, 'mono'],
+    ['GPUs', (w) => `${w.gpus.join(',') || '–'}${w.milliEach && w.milliEach < 1000 ? ` (${w.milliEach / 1000})` : ''}`, 'mono'],
+    ['State', (w) => words(w.state)], ['Ran', (w) => between(time(w.startedAt), time(w.exitedAt)), 'num'],
+    ['Ended by', (w) => html`${words(w.cause)}${w.exitCode === null ? '' : ` code ${w.exitCode}`} <span class="muted">${w.message}</span>`],
+  ], workers.slice(0, MOST_ROWS))}${workers.length > MOST_ROWS ? html`<p class="pager muted">${MOST_ROWS} of ${workers.length} shown; <code class="mono">stoker job ID -o json</code> has all.</p>` : ''}`;
 }
 
 // One bar from the submission until now or the end: waiting is thin, an attempt is thick.

@@ -28,8 +28,6 @@ class LogView extends Part {
     this.earlier = '';
     this.search = '';
     this.follow = true;
-    this.text = '';
-    this.note = '';
   }
 
   connectedCallback() {
@@ -83,7 +81,7 @@ class LogView extends Part {
   }
 
   single() {
-    return this.rank !== 'all' || this.ranks === 1;
+    return /^\d+$/.test(this.rank) || this.ranks === 1;
   }
 
   async readOne(generation) {
@@ -135,7 +133,7 @@ class LogView extends Part {
         ${this.ranks > MAX_LISTED_RANKS ? html`<input type="number" aria-label="Rank" placeholder="Rank" min="0" max=${this.ranks - 1}
           @change=${(e) => { if (e.target.reportValidity()) this.rank = e.target.value ? String(e.target.valueAsNumber) : 'all'; }}>` : ''}
         ${this.ranks > 1 && this.ranks <= MAX_LISTED_RANKS ? html`<select aria-label="Rank" @change=${(e) => { this.rank = e.target.value; }}>
-          <option value="all">All ranks</option>${Array.from({ length: this.ranks }, (_, i) => html`<option value=${i}>Rank ${i}</option>`)}</select>` : ''}
+          <option value="all">All ranks</option>${this.roles.map(({ name }) => html`<option>${name}</option>`)}${Array.from({ length: this.ranks }, (_, i) => html`<option value=${i}>Rank ${i}</option>`)}</select>` : ''}
         ${this.single() || this.ranks <= MAX_DOWNLOADED_RANKS ? html`<a class="button" download @click=${follow} href=${`/api/v1/jobs/${this.jobId}/logs/download${file}`}>Download</a>` : ''}
         <button @click=${() => { this.large = !this.large; }}>${this.large ? 'Close' : 'Expand'}</button></div>
       <pre class="log" tabindex="0" aria-label="log">${this.text ? this.marked() : this.note || this.search ? '' : 'No output.'}</pre>

@@ -5,7 +5,10 @@ import { jobState, nodeState } from '../core/states.js';
 import { ago, dateTime, fullTime, moment } from '../core/format.js';
 import { simulates } from '../core/fleet.js';
 
-const dot = (look) => html`<span class="state" data-tone=${look.tone} data-shape=${look.shape}><i></i>${look.word}</span>`;
+export const stateMark = (word, tone, shape) => html`<span class="state" data-tone=${tone} data-shape=${shape}><i></i>${word}</span>`;
+const dot = ({ word, tone, shape }) => stateMark(word, tone, shape);
+
+export const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
 
 export const jobMark = (state, display = '') =>
   dot(['preempted', 'moving'].includes(display) ? { ...jobState(state), word: display } : jobState(state));
@@ -38,6 +41,9 @@ export const dateMark = (time) => html`<time class="date" title=${time ?? ''}>${
 
 export const bar = (ratio, tone, label) => html`<div class="bar" data-tone=${tone ?? nothing}
   role="img" aria-label=${label ?? `${Math.round((ratio ?? 0) * 100)}%`}><i .style=${`--w:${Math.max(0, Math.min(100, (ratio ?? 0) * 100))}%`}></i></div>`;
+
+// The heading of one object, with the way back to its list.
+export const subHead = (screen, list, title) => html`<div class="screen-head"><a class="muted" href=${`#/${screen}`}>${list}</a><span class="faint">/</span><h1>${title}</h1></div>`;
 
 export const empty = (title, how) => html`<div class="empty"><b>${title}</b><span>${how}</span></div>`;
 

@@ -1,21 +1,24 @@
 import { call, get, query } from '../core/api.js';
 import { Fresh, html } from '../core/part.js';
+import { filters, refine } from '../core/router.js';
 import { attempt, confirm } from '../core/says.js';
 
 /** A collection of the API, with a search field and buttons that change its items. */
 export class ResourceList extends Fresh {
-  /** @param {import('lit').ReactiveControllerHost} host @param {string} kind such as `users` */
+  /** @param {import('../core/part.js').Part} host @param {string} kind such as `users` */
   constructor(host, kind) {
-    const filter = { limit: 200, q: '' };
-    super(host, (/** @type {AbortSignal} */ signal) => get(`/api/v1/${kind}${query(filter)}`, signal), 5_000);
-    this.filter = filter;
+    super(
+      host,
+      (/** @type {AbortSignal} */ signal) => get(`/api/v1/${kind}${query({ limit: 200, q: filters()[kind] })}`, signal),
+      5_000,
+    );
     this.kind = kind;
   }
 
   searchField() {
     return html`<input type="search" maxlength="128" placeholder="Filter by name" aria-label=${`Filter ${this.kind}`}
-      @input=${(/** @type {{target: HTMLInputElement}} */ event) => {
-        this.filter.q = event.target.value;
+      value=${filters()[this.kind] ?? ''} @input=${(/** @type {{target: HTMLInputElement}} */ event) => {
+        refine({ [this.kind]: event.target.value });
         this.refresh();
       }}>`;
   }

@@ -15,20 +15,8 @@ class TopBar extends Part {
     new Watch(this, live, 'cluster', 'state');
     new Watch(this, router, 'route');
     new Watch(this, session, 'session');
-    this.searches = () => this.querySelector('input')?.focus();
-    this.themed = () => this.requestUpdate();
-  }
-
-  connectedCallback() {
-    super.connectedCallback();
-    keys.addEventListener('search', this.searches);
-    addEventListener('stoker-theme', this.themed);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    keys.removeEventListener('search', this.searches);
-    removeEventListener('stoker-theme', this.themed);
+    this.listen(keys, 'search', () => this.querySelector('input')?.focus());
+    new Watch(this, window, 'stoker-theme');
   }
 
   render() {

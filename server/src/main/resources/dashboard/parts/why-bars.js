@@ -7,8 +7,8 @@ class WhyBars extends Part {
   static properties = { reasons: { attribute: false } };
 
   render() {
-    if (!this.reasons) return html`<p class="faint pad">…</p>`;
-    if (!this.reasons.length) return html`<p class="muted pad">No job is pending.</p>`;
+    if (!this.reasons) return html`<p class="faint">…</p>`;
+    if (!this.reasons.length) return html`<p class="muted">No job is pending.</p>`;
     const most = this.reasons[0].count;
     return html`<ul class="why-bars">${this.reasons.slice(0, 6).map((r) => html`<li>
       <a href=${link('jobs', '', { state: 'PENDING' })} title=${r.example}>

@@ -5,7 +5,7 @@ import { router, link } from '../core/router.js';
 import { clearFault } from '../core/actions.js';
 import { count, duration, now } from '../core/format.js';
 import { faultKind } from '../core/states.js';
-import { clockMark, empty, problemMark } from '../parts/marks.js';
+import { clockMark, empty, problemMark, stateMark } from '../parts/marks.js';
 import { mayOperate } from '../core/roles.js';
 import { simulates } from '../core/fleet.js';
 import { segments } from '../parts/segments.js';
@@ -36,7 +36,7 @@ class FaultsScreen extends Part {
 
   render() {
     const minutes = Number(router.route.filters.minutes) || (simulates() ? 15 : 1_440);
-    const faults = [...live.faults.values()].sort((a, b) => b.metadata.id - a.metadata.id);
+    const faults = [...live.faults.values()].sort((a, b) => !b.status.closedAt - !a.status.closedAt || b.metadata.id - a.metadata.id);
     const after = now() - minutes * 60_000;
     const inside = faults.filter((f) => !f.status.closedAt || Date.parse(f.status.closedAt) > after);
     return html`<div class="screen-head"><h1>Faults</h1>
@@ -50,7 +50,7 @@ class FaultsScreen extends Part {
         ${mayOperate() && simulates() ? html`<section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
           <div class="body"><fault-form></fault-form></div></section>` : ''}
         <div class="halves">
-          <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${count(faults.length)}</span></header>
+          <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${faults.length > MOST_ROWS ? `The first ${MOST_ROWS} of ` : ''}${count(faults.length)}</span></header>
             <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall" tabindex="0">${this.table(faults.slice(0, MOST_ROWS))}</div>`
               : empty('No faults yet', 'Failures of nodes, GPUs and networks appear here.')}</div></section>
           <section class="panel"><header><h2>What followed</h2></header>
@@ -71,7 +71,7 @@ class FaultsScreen extends Part {
       <tbody>${faults.map(({ metadata, spec, status }) => html`<tr data-fault=${metadata.id}>
         <td class="mono">${clockMark(Date.parse(status.openedAt))}</td>
         <td class="mono one-line"><a href=${link('nodes', '', { q: spec.node, open: spec.node })}>${spec.node}${spec.gpu === null ? '' : `/${spec.gpu}`}</a></td>
-        <td class="one-line"><span class="state" data-tone=${status.closedAt ? 'idle' : 'danger'} data-shape=${status.closedAt ? 'ring' : 'cross'}><i></i>${faultKind(spec.kind)}</span>
+        <td class="one-line">${status.closedAt ? stateMark(faultKind(spec.kind), 'idle', 'ring') : stateMark(faultKind(spec.kind), 'danger', 'cross')}
           ${status.quarantined && !status.closedAt ? html`<span class="badge why" title="it takes no work">quarantined</span>` : ''}</td>
         <td class="clip muted" title=${spec.message}>${spec.injected ? html`<span class="badge">injected</span> ` : ''}${spec.message}</td>
         <td class="num">${status.closedAt ? duration(status.openSeconds) : html`<b>${duration((now() - Date.parse(status.openedAt)) / 1000)}</b>`}</td>

@@ -5,11 +5,12 @@ import { onJobs } from '../core/actions.js';
 import { link, go } from '../core/router.js';
 import { isLive } from '../core/states.js';
 import { bytes, dollars, duration, gpusOfMilli, mib, plural, trim, localTimes, quoted } from '../core/format.js';
-import { clockMark, dateMark, jobMark, problemMark, realmMark, warningMark, whyMark } from '../parts/marks.js';
+import { clockMark, dateMark, fact, jobMark, problemMark, realmMark, stateMark, warningMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
 import { fold } from '../parts/job-panel.js';
 import { lossMark, requestText, timeLeftMark, valuesText } from '../parts/job-words.js';
 import { hasFailed, lastError } from '../parts/last-error.js';
+import { filledColumns, table } from '../parts/table.js';
 import { advice } from '../parts/advice.js';
 import { shareLine } from '../parts/user-shares.js';
 import { taskCounts } from '../parts/job-row.js';
@@ -30,7 +31,6 @@ import '../parts/event-list.js';
 const LOCAL_PORT = 8888;
 const LEAD_NODES = 4;
 
-const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
 /** @param {{state: string, files: number, bytes: number, places: string[], missing: string[]}} result */
 const resultFacts = (result) => html`${fact('Result', `${result.state}${result.files ? `, ${plural(result.files, 'file')}, ${bytes(result.bytes)}` : ''}`)}
   ${result.places.length ? fact('Stored on', result.places.join(', ')) : ''}
@@ -38,6 +38,16 @@ const resultFacts = (result) => html`${fact('Result', `${result.state}${result.f
 const panel = (title, body) => html`<section class="panel"><header><h2>${title}</h2></header><div class="body">${body}</div></section>`;
 const nodeLinks = (nodes, most) => html`<span class="mono">${nodes.slice(0, most).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `)}${
   nodes.length > most ? `and ${nodes.length - most} more` : ''}</span>`;
+
+const perWorker = ({ gpus, cpuMilli, memoryMib }) => [gpus.count && `${gpusOfMilli(gpus.count * gpus.milliEach)} GPU`, cpuMilli && `${trim(cpuMilli / 1000, 3)} CPU`,
+  memoryMib && mib(memoryMib)].filter(Boolean).join(', ');
+
+const rolesPanel = ({ spec, status }) => html`<section class="panel" data-roles>${table(filledColumns([
+  ['Role', ({ name, program }) => html`${name} ${program?.primary ? html`<span class="badge">primary</span>` : ''}`, 'name'],
+  ['Running', ({ name, workers }) => `${presentWorkers(status.workers).filter((w) => w.role === name && w.state === 'RUNNING').length} of ${workers}`],
+  ['Per worker', perWorker], ['Ports', ({ program }) => program?.ports.join(', ') ?? ''], ['Image', ({ program }) => program?.image ?? ''],
+  ['Runs', ({ program }) => (mayReadLog(spec) ? workloadText(program?.workload ?? spec.workload) : ''), 'mono command'],
+], spec.roles), spec.roles)}</section>`;
 
 function gpuFacts({ spec, status }) {
   if (!status.gpuUse && !(spec.gpus.count && status.attempts?.length)) return [];
@@ -53,19 +63,9 @@ class JobScreen extends Part {
     super();
     // The stream only says when to read again, so every number of the job comes from one reply.
     this.once = polled(this, () => `/api/v1/jobs/${this.jobId}`, 2_000);
-    this.changed = () => { if (!this.once.busy) this.once.refresh(); };
+    this.listen(live, 'job', () => { if (!this.once.busy) this.once.refresh(); });
     this.why = polled(this, () => this.once.value && !this.once.value.status.finishedAt && `/api/v1/jobs/${this.jobId}/why`, 2_000);
     this.past = polled(this, () => `/api/v1/jobs/${this.jobId}/events?limit=200`, 2_000);
-  }
-
-  connectedCallback() {
-    super.connectedCallback();
-    live.addEventListener('job', this.changed);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    live.removeEventListener('job', this.changed);
   }
 
   // A requeue would overwrite what a completed job has made.
@@ -93,6 +93,7 @@ class JobScreen extends Part {
     return html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning && `Idle job: ${status.gpuUse.idleWarning}.`)}
       <div class="stack">${this.lead(job, progress)}
         ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
+        ${job.spec.roles.length ? rolesPanel(job) : ''}
         ${waits ? html`<div class="job first">${this.whyPanel(job)}${change}</div>` : ''}
         ${status.attempts?.length ? html`<div class="job first">
           ${progress ? panel('Progress', html`<job-curves .jobId=${job.metadata.id} .progress=${progress}></job-curves>`) : ''}
@@ -121,7 +122,7 @@ class JobScreen extends Part {
     const waits = status.state === 'PENDING';
     const failed = hasFailed(job);
     const { message } = status;
-    const { task } = job.metadata;
+    const { task, labels: { 'stoker.io/workflow-run': run } } = job.metadata;
     return html`${failed ? html`<section class="problem" data-failure><p>${waits && !status.tasks ? `${plural(status.retries, 'attempt')} failed. ` : ''}${
         message || (status.tasks ? `${plural(status.tasks.failed, 'task')} failed.` : '')}</p>${lastError(job)}</section>` : ''}
       <section class="panel"><div class="body"><dl class="brief" data-lead>
@@ -131,6 +132,8 @@ class JobScreen extends Part {
         ${status.finishedAt ? fact('Ended', clockMark(Date.parse(status.finishedAt))) : ''}
         ${status.tasks ? fact('Array', taskCounts(job)) : ''}
         ${task ? fact('Task of', html`<a class="quiet-link" href=${link('job', task.arrayId)}>job ${task.arrayId}</a> ${valuesText(task)}`) : ''}
+        ${run ? fact('Workflow', html`<a class="quiet-link" href=${link('workflows', run)}>${run}</a>`) : ''}
+        ${spec.result && status.state === 'COMPLETED' && mayReadFiles(spec) ? fact('Named result', html`<a class="quiet-link" href=${link('results', spec.result, { owner: spec.user })}>${spec.result}</a>`) : ''}
         ${fact('Request', requestText(status.request))}${status.nodes.length && !waits ? fact('Nodes', nodeLinks(status.nodes, LEAD_NODES)) : ''}
         ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
         ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
@@ -140,14 +143,13 @@ class JobScreen extends Part {
 
   attempts(job) {
     const workers = presentWorkers(job.status.workers);
-    return fold('Attempts and workers', html`<div class="body">${timeline(job)}</div><div class="table-wrap" tabindex="0">${attemptsTable(job.status.attempts)}</div>
-      ${workers.length ? html`<div class="table-wrap capped note" tabindex="0">${workersTable(workers)}</div>` : ''}`);
+    return fold('Attempts and workers', html`<div class="body">${timeline(job)}</div>${attemptsTable(job.status.attempts)}${workers.length ? workersTable(workers) : ''}`);
   }
 
   log({ metadata, spec, status }) {
     if (spec.realm === 'simulated') return html`<p class="muted">A simulated worker runs no program, so it writes nothing.</p>`;
     if (!mayReadLog(spec)) return html`<p class="muted">Only ${spec.user} and operators may read this log.</p>`;
-    return html`<log-view .jobId=${metadata.id} .ranks=${spec.workers} .attempts=${status.attempts} .attempt=${status.attempt} .live=${isLive(status.state)}></log-view>`;
+    return html`<log-view .jobId=${metadata.id} .ranks=${spec.workers} .roles=${spec.roles} .attempts=${status.attempts} .attempt=${status.attempt} .live=${isLive(status.state)}></log-view>`;
   }
 
   head(job) {
@@ -170,12 +172,10 @@ class JobScreen extends Part {
 
   summary(job) {
     const { metadata, spec, status } = job;
-    const { 'stoker.io/workflow-run': run, ...own } = metadata.labels;
-    const labels = Object.entries(own).filter(([name]) => !name.startsWith('stoker/') && name !== 'stoker.io/worker-retries');
+    const labels = Object.entries(metadata.labels).filter(([name]) => !/^stoker(\/|\.io\/(worker-retries|workflow-run)$)/.test(name));
     return html`<div class="body"><dl class="facts">
       ${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
-      ${spec.roles.length ? fact('Roles', spec.roles.map((role) => `${role.workers} × ${role.name}`).join(', ')) : fact('Per worker', [spec.gpus.count && `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU`, spec.cpuMilli && `${trim(spec.cpuMilli / 1000, 3)} CPU`,
-        spec.memoryMib && mib(spec.memoryMib)].filter(Boolean).join(', '))}
+      ${spec.roles.length ? '' : fact('Per worker', perWorker(spec))}
       ${fact('Waited', duration(status.waitSeconds))}
       ${fact('Retries', `${status.retries} of ${spec.retries.max} used${status.requeues ? `, ${plural(status.requeues, 'requeue')}` : ''}`)}
       ${spec.retries.group ? fact('Retry scope', `worker, group ${spec.retries.group}`) : ''}
@@ -185,12 +185,11 @@ class JobScreen extends Part {
       ${gpuFacts(job).map(([name, value]) => fact(name, value))}
       ${status.result ? resultFacts(status.result) : ''}
       ${status.nodes.length > LEAD_NODES ? fact('Nodes', nodeLinks(status.nodes, 32)) : ''}
-      ${run ? fact('Workflow', html`<a href=${link('workflows', run)}>${run}</a>`) : ''}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
         ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}
       ${spec.image ? fact('Image', spec.image) : ''}
-      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt>${(spec.roles[0]?.program ? spec.roles : [{}]).map((role) => html`<dd class="mono command">${role.name && `${role.name}: `}${workloadText(role.program?.workload ?? spec.workload)}</dd>`)}</div>` : ''}
+      ${mayReadLog(spec) && !spec.roles.length ? html`<div class="whole"><dt>Runs</dt><dd class="mono command">${workloadText(spec.workload)}</dd></div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
         <dd class="mono">stoker exec ${metadata.id}</dd><dd class="mono">stoker ssh ${metadata.id}</dd>${spec.ports.map((port, i) => forward(metadata.id, port, LOCAL_PORT + i))}</div>` : ''}
     </dl>${this.gpuTime(status.gpuSeconds)}</div>`;
@@ -202,7 +201,7 @@ class JobScreen extends Part {
     if (!all) return html`<p class="faint note">GPU time is counted when an attempt ends.</p>`;
     return html`<figure class="gpu-time"><div class="split" role="img" aria-label="GPU time by use">${parts.map(([name, tone]) => html`
       <i data-tone=${tone} .style=${`--w:${(seconds[name] * 100) / all}%`}></i>`)}</div>
-      <figcaption>${parts.filter(([name]) => seconds[name] >= 0.05).map(([name, tone]) => html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${name} ${trim(seconds[name])} GPU-s</span>`)}</figcaption></figure>`;
+      <figcaption>${parts.filter(([name]) => seconds[name] >= 0.05).map(([name, tone]) => stateMark(`${name} ${trim(seconds[name])} GPU-s`, tone, 'square'))}</figcaption></figure>`;
   }
 
   whyPanel(job) {

@@ -31,41 +31,27 @@ class JobsScreen extends Part {
     this.cursor = -1;
     this.page = polled(this, listPath, SELDOM_MILLIS);
     this.queues = polled(this, '/api/v1/queues?limit=500', 10_000);
-    this.listeners = {
+    const strokes = {
       next: () => this.step(1), previous: () => this.step(-1), select: () => this.pick(this.rows()[this.cursor]),
       open: () => { if (this.rows()[this.cursor]) go('job', this.rows()[this.cursor].metadata.id); },
     };
+    for (const name in strokes) this.listen(keys, name, strokes[name]);
     new Watch(this, live, 'cluster');
-    this.routed = () => {
+    this.listen(router, 'route', () => {
       if (router.route.screen !== 'jobs') return;
       openOnMine();
       this.cursor = -1;
       this.requestUpdate();
-    };
-    this.changed = () => this.soon();
-  }
-
-  connectedCallback() {
+    });
+    this.listen(live, 'jobs', () => this.soon());
     openOnMine();
-    super.connectedCallback();
-    router.addEventListener('route', this.routed);
-    live.addEventListener('jobs', this.changed);
-    for (const [name, listen] of Object.entries(this.listeners)) keys.addEventListener(name, listen);
-  }
-
-  disconnectedCallback() {
-    super.disconnectedCallback();
-    router.removeEventListener('route', this.routed);
-    live.removeEventListener('jobs', this.changed);
-    for (const [name, listen] of Object.entries(this.listeners)) keys.removeEventListener(name, listen);
-    clearTimeout(this.timer);
   }
 
   // The stream says that something changed; the page is read again, at most once a second.
   soon() {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
-      if (!this.page.busy) this.page.refresh();
+      if (this.isConnected && !this.page.busy) this.page.refresh();
     }, REFRESH_MILLIS);
   }
 

@@ -70,14 +70,14 @@ class NodesScreen extends Part {
       <td title=${`${allocated} allocated, ${idle} idle, ${faulted} faulted, ${total} in all`}><div class="gpu-use">
         ${bar(total ? status.gpus.heldMilli / (total * 1000) : 0, faulted ? 'warn' : undefined, `${allocated} of ${total} GPUs`)}<span>${allocated}/${total}${faulted ? ` ✖${faulted}` : ''}</span></div></td>
       <td class="muted">${types(spec)}${realmMark(spec.realm, status.gpus.virtual)}</td>
-      <td class="muted mono">${[spec.block, spec.rack].filter(Boolean).join('/') || '–'}</td>
+      <td class="muted mono one-line">${spec.rack || '–'}${detail(spec.block)}</td>
       <td class="num">${percent(status.utilizationRatio)}</td>
       <td class="num">${status.maxTemperatureCelsius === null ? '–' : `${trim(status.maxTemperatureCelsius, 0)} °C`}</td>
       <td class="num">${watts(status.powerWatts)}</td>
       <td class="num muted">${trim(status.cpu.heldMilli / 1000)}/${trim(status.cpu.totalMilli / 1000, 0)}</td>
       <td class="num muted" title="held by jobs, and in all">${trim(status.memory.heldMib / 1024)}/${trim(status.memory.totalMib / 1024, 0)} GiB${bar(status.memory.heldMib / status.memory.totalMib || 0)}</td>
       <td class="num muted">${status.disk ? diskFree(status.disk) : '–'}</td>
-      <td>${status.jobs.slice(0, 5).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 5 ? `+${status.jobs.length - 5}` : ''}</td>
+      <td>${status.jobs.slice(0, 3).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 3 ? `+${status.jobs.length - 3}` : ''}</td>
       <td class="num muted" title=${status.stateSince}>${between(Date.parse(status.stateSince))}</td>
       <td class="row-actions">${!mayOperate() ? '' : status.drained
         ? html`<button class="small" @click=${() => this.act(undrain, node)}>Undrain</button>`

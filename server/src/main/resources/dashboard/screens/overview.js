@@ -61,7 +61,8 @@ class OverviewScreen extends Part {
         </div>
         <div class="stack">
           <section class="panel"><header><h2>Why jobs wait</h2><span class="grow"></span><span>${count(c.jobs.pending)}</span></header>
-            <div class="body"><why-bars .reasons=${this.waiting.value && groupReasons(this.waiting.value.items)}></why-bars></div></section>
+            <div class="body"><why-bars .reasons=${this.waiting.value && groupReasons(this.waiting.value.items)}></why-bars>
+              ${this.waiting.value?.metadata.continue ? html`<p class="muted note">Of the 500 jobs that have waited longest</p>` : ''}</div></section>
           ${this.failures(c)}
           <section class="panel"><header><h2>Recent events</h2></header>
             <div class="body"><event-list .events=${live.events.filter(isNews)} most="16"></event-list></div></section>

@@ -4,7 +4,7 @@ import { Part, html, nothing } from '../core/part.js';
 import { mayOperate } from '../core/roles.js';
 import { tell } from '../core/says.js';
 import { choiceField, textField, send } from '../parts/fields.js';
-import { dateMark, empty } from '../parts/marks.js';
+import { dateMark, empty, stateMark } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing } from '../parts/table.js';
 
@@ -42,8 +42,7 @@ class ReservationsScreen extends Part {
       ['Reservation', ({ metadata, spec }) => html`<span class="name">${metadata.name}</span>${detail(spec.note)}`],
       [
         'State',
-        ({ status: { open } }) =>
-          html`<span class="state" data-tone=${open ? 'good' : 'idle'} data-shape=${open ? 'dot' : 'ring'}><i></i>${open ? 'active' : 'planned'}</span>`,
+        ({ status }) => (status.open ? stateMark('active', 'good', 'dot') : stateMark('planned', 'idle', 'ring')),
       ],
       [
         'For',

@@ -4,7 +4,7 @@ import { call, post } from '../core/api.js';
 import { link, router, filters } from '../core/router.js';
 import { attempt, confirm, tell } from '../core/says.js';
 import { count, duration, trim } from '../core/format.js';
-import { agoMark, bar, clockMark, empty, problemMark, realmMark } from '../parts/marks.js';
+import { agoMark, bar, clockMark, empty, problemMark, realmMark, stateMark } from '../parts/marks.js';
 import { mayChange } from '../core/roles.js';
 import { keyed } from 'lit/directives/keyed.js';
 import { send } from '../parts/fields.js';
@@ -29,10 +29,7 @@ const LOOKS = {
 };
 
 /** @param {string} state */
-function stateMark(state) {
-  const [tone, shape] = LOOKS[state] ?? LOOKS.IDLE;
-  return html`<span class="state" data-tone=${tone} data-shape=${shape}><i></i>${state.toLowerCase()}</span>`;
-}
+const phaseMark = (state) => stateMark(state.toLowerCase(), ...(LOOKS[state] ?? LOOKS.IDLE));
 
 /** @type {Record<string, string>} */
 const UNITS = { rate: 'requests/s', concurrency: 'open requests', queue: 'waiting requests' };
@@ -57,7 +54,7 @@ const SERVICES = [
     ({ metadata: { name }, spec }) =>
       html`<a class="name" href=${link('services', '', { open: name })}>${name}</a> ${realmMark(spec.job.realm)}`,
   ],
-  ['State', ({ status }) => stateMark(status.state)],
+  ['State', ({ status }) => phaseMark(status.state)],
   [
     'Replicas',
     ({ spec, status }) =>
@@ -77,7 +74,7 @@ const SERVICES = [
 /** @type {Column<Replica>[]} */
 const REPLICAS = [
   ['Job', (one) => html`<a href=${link('job', String(one.job))}>${one.job}</a>`],
-  ['Phase', (one) => stateMark(one.phase)],
+  ['Phase', (one) => phaseMark(one.phase)],
   ['Since', (one) => agoMark(Date.parse(one.since))],
   ['Revision', (one) => one.revision, 'num'],
   ['Node', (one) => one.node ?? '–', 'mono'],

@@ -4,7 +4,7 @@ import { dollars, duration, percent, plural, trim } from '../core/format.js';
 import { Part, polled } from '../core/part.js';
 import { seesAll } from '../core/roles.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
-import { choiceField, filled } from '../parts/fields.js';
+import { choiceField, send } from '../parts/fields.js';
 
 /** @import { Measure, Result } from 'types/whatif.js' */
 
@@ -42,29 +42,25 @@ class WhatIfScreen extends Part {
     super();
     this.policy = polled(this, '/api/v1/policies');
     this.queues = polled(this, '/api/v1/queues?limit=500');
-    /** @type {{running?: boolean, result?: Result, problem?: unknown}} */
+    /** @type {{running?: boolean, result?: Result}} */
     this.run = {};
   }
 
   /** @param {SubmitEvent} event */
   async compare(event) {
-    event.preventDefault();
-    const { addNodes, loseNode, queue, quotaGpus, forecast, ...policy } = filled(
-      /** @type {HTMLFormElement} */ (event.target),
-    );
     this.run = { running: true };
     this.requestUpdate();
-    this.run = await post('/api/v1/what-if', {
-      policy,
-      addNodes: addNodes && Number(addNodes),
-      loseNode,
-      queue,
-      quotaGpus: quotaGpus && Number(quotaGpus),
-      forecast: Boolean(forecast),
-    }).then(
-      (result) => ({ result }),
-      (problem) => ({ problem }),
-    );
+    await send(event, async ({ addNodes, loseNode, queue, quotaGpus, forecast, ...policy }) => {
+      this.run.result = await post('/api/v1/what-if', {
+        policy,
+        addNodes: addNodes && Number(addNodes),
+        loseNode,
+        queue,
+        quotaGpus: quotaGpus && Number(quotaGpus),
+        forecast: Boolean(forecast),
+      });
+    });
+    this.run.running = false;
     this.requestUpdate();
   }
 
@@ -85,7 +81,7 @@ class WhatIfScreen extends Part {
           <label class="field"><span>Quota in GPUs</span><input name="quotaGpus" type="number" min="0" max="1000000"></label></div>
         <div class="row"><label class="row"><input type="checkbox" name="forecast">Keep submitting jobs like the recent ones</label><span class="grow"></span>
           <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Comparing…' : 'Compare'}</button></div>
-        ${problemMark(this.run.problem ?? this.policy.problem)}</div></form>
+        ${problemMark(this.policy.problem)}</div></form>
       <section class="panel" aria-live="polite">${this.run.result ? this.table(this.run.result) : empty('No comparison yet', 'Choose a change, then Compare.')}</section></div>`;
   }
 

@@ -1,7 +1,7 @@
 import { Part, html, nothing, polled } from '../core/part.js';
 import { mayOperate, myName } from '../core/roles.js';
 import { link } from '../core/router.js';
-import { dateMark, empty, jobMark, problemMark } from '../parts/marks.js';
+import { dateMark, empty, jobMark, problemMark, subHead } from '../parts/marks.js';
 import { ResourceList } from '../parts/resource-list.js';
 import { detail, listing, table } from '../parts/table.js';
 
@@ -12,7 +12,7 @@ const STEPS = [
   ['Step', ({ name, id }) => html`<a href=${link('job', String(id))}>${name}</a>${detail(`job ${id}`)}`, 'name'],
   ['State', ({ state }) => jobMark(state)],
   ['Needs', ({ needs }) => Object.entries(needs).map(([name, kind]) => html`<div>${name} (${kind})</div>`)],
-  ['Details', ({ message }) => message],
+  ['Details', ({ message }) => message, 'wide'],
   ['', ({ service }) => service && html`<a href=${`#/services?open=${service}`}>${service}</a>`],
 ];
 
@@ -40,7 +40,7 @@ class WorkflowsScreen extends Part {
     ];
     const { value: run, problem } = this.opened;
     return this.runId
-      ? html`<div class="screen-head"><h1>Workflow ${this.runId}</h1></div>${problemMark(problem)}${
+      ? html`${subHead('workflows', 'Workflows', this.runId)}${problemMark(problem)}${
           run &&
           html`<div class="stack"><section class="panel">${table(columns, [run])}</section><section class="panel">${table(STEPS, run.jobs)}</section></div>`
         }`

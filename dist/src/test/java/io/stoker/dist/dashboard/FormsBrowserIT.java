@@ -14,6 +14,8 @@ import io.stoker.dist.assembly.ClusterProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +97,17 @@ class FormsBrowserIT {
                 .get("id");
     }
 
+    /// The controller gets the next submission, and the page gets no reply. A dry run passes.
+    static void loseNextSubmissionsReply(Page page) {
+        page.route(
+                url -> url.matches(".*/api/v1/jobs(\\?user=\\w+)?"),
+                route -> {
+                    route.fetch();
+                    route.abort();
+                },
+                new Page.RouteOptions().setTimes(1));
+    }
+
     private void inspect(String name) {
         errors.addAll(Accessibility.faults(page));
         Chromium.screenshot(page, name);
@@ -134,13 +147,7 @@ class FormsBrowserIT {
 
     @Test
     void aLostReplyMakesOneJob() {
-        page.route(
-                "**/api/v1/jobs",
-                route -> {
-                    route.fetch();
-                    route.abort();
-                },
-                new Page.RouteOptions().setTimes(1));
+        loseNextSubmissionsReply(page);
         show("submit");
         page.fill("[name=name]", "only-once");
         page.fill("[name=run]", "true");
@@ -305,15 +312,26 @@ class FormsBrowserIT {
         show(
                 "job/"
                         + submit(
-                                "{name: 'agents', roles: [{name: 'server', cpus: 0.1, run: 'echo serving; sleep 300'}, {name: 'learner', cpus: 0.1, gpus: 1, primary: true, run: 'sleep 2; echo learned'}]}"));
+                                "{name: 'agents', roles: [{name: 'server', workers: 2, ports: ['http'], cpus: 0.1, run: 'echo serving; sleep 300'}, {name: 'learner', cpus: 0.1, gpus: 1, primary: true, run: 'echo learned; sleep 300'}]}"));
         page.waitForSelector(".log:has-text('server] serving'):has-text('learner] learned')");
-        page.waitForSelector(".screen-head :text('completed')");
+        page.waitForSelector("[data-roles] tr:has-text('learner primary'):has-text('1 of 1')");
+        assertThat(page.locator("[data-roles] tbody tr").allInnerTexts())
+                .satisfiesExactly(
+                        server -> assertThat(server).contains("of 2", "http", "echo serving"),
+                        learner -> assertThat(learner).contains("1 GPU", "echo learned"));
+        page.selectOption("log-view [aria-label=Rank]", "server");
+        page.waitForSelector(".log:has-text('[0 server] serving'):has-text('[1 server] serving')");
+        assertThat(page.innerText(".log")).doesNotContain("learned");
+        assertThat(page.waitForDownload(() -> page.click("log-view a[download]")).path())
+                .content()
+                .contains("serving")
+                .doesNotContain("learned");
         page.locator("details.fold")
                 .evaluateAll("folds => folds.forEach(fold => fold.open = true)");
-        assertThat(page.innerText(".facts"))
-                .contains("1 × server", "server: echo serving", "learner: sleep 2");
-        page.setViewportSize(1280, 1500);
         inspect("roles");
+        page.click(".screen-head button:text-is('Cancel')");
+        page.click("dialog [data-yes]");
+        page.waitForSelector(".screen-head :text('cancelled')");
     }
 
     @Test
@@ -346,5 +364,95 @@ class FormsBrowserIT {
         page.click("whatif-screen button.primary");
 
         assertThat(page.innerText("[data-summary]")).isNotBlank();
+    }
+
+    @Test
+    void aLostReplyToRunAgainMakesOneJob() {
+        show("job/" + submit("{name: 'twice-only', cpus: 0.1, run: 'true'}"));
+        page.waitForSelector(".screen-head :text('completed')");
+        String first = page.url();
+        loseNextSubmissionsReply(page);
+        page.click("button:text-is('Run again')");
+        page.waitForSelector(".toast:has-text('may exist already')");
+
+        page.click("button:text-is('Run again')");
+
+        page.waitForURL(url -> !url.equals(first));
+        assertThat(read("jobs?q=twice-only", "metadata").get("total")).isEqualTo(2);
+    }
+
+    @Test
+    void aReservationSaysWhatItTookAndItsGpusAreNotCalledFree() {
+        show("reservations");
+        page.fill("form [name=name]", "course");
+        page.fill("[name=start]", LocalDateTime.now().truncatedTo(ChronoUnit.MINUTES).toString());
+        page.fill("[name=gpus]", "2");
+        page.fill("[name=users]", "ada");
+        page.fill("[name=duration]", "3");
+        page.click("button:text-is('Reserve')");
+        page.waitForSelector("[name=duration] + .field-error:has-text('2h')");
+        page.fill("[name=duration]", "1h");
+        page.click("button:text-is('Reserve')");
+        page.waitForSelector(".toast:has-text('4 GPUs on 1 node')");
+        try {
+            show("gpus");
+            page.waitForSelector("free-gpus li:has-text('none free'):has-text('reserved')");
+            page.waitForSelector(".gpu-grid li:has-text('reserved')");
+            assertThat(page.innerText(".panel:has(.gpu-legend)")).doesNotContain("free");
+        } finally {
+            TeamBrowserIT.call(page, "DELETE", "reservations/course", "undefined");
+        }
+    }
+
+    @Test
+    void aListKeepsItsFilterAndRevokeNamesTheUser() {
+        for (String user : List.of("grace", "linus")) {
+            TeamBrowserIT.call(page, "POST", "tokens", "{user: '" + user + "'}");
+        }
+        show("users");
+        page.fill("users-screen [type=search]", "grace");
+        page.reload();
+        page.waitForSelector("[data-users] a:text-is('grace')");
+        assertThat(page.innerText("[data-users]")).doesNotContain("linus");
+        assertThat(page.inputValue("users-screen [type=search]")).isEqualTo("grace");
+
+        page.click("tr:has-text('linus') button:text-is('Revoke')");
+        page.click("dialog:has-text('token of linus') button:text-is('Keep')");
+    }
+
+    @Test
+    void aSearchFindsATaskThatHasNotStarted() {
+        Object sweep = submit("{held: true, matrix: {L: ['1', '2', '3']}, run: 'true'}");
+
+        page.fill("top-bar input", sweep + "_2");
+        page.keyboard().press("Enter");
+
+        page.waitForSelector("job-screen :is(h1, .problem)");
+        assertThat(page.innerText("job-screen")).contains(sweep + "_2", "L=3");
+    }
+
+    @Test
+    void aWorkflowLeadsToItsStepAndTheStepToItsResult() {
+        Object run =
+                submit(
+                        "{name: 'nightly', cpus: 0.1, retries: 0, jobs: {fit: {run: 'echo w > $STOKER_OUTPUT_DIR/w', result: 'weights'}, check: {needs: ['fit'], run: 'false'}, publish: {needs: ['check'], run: 'true'}}}");
+        show("workflows");
+        page.waitForSelector("tr:has-text('nightly'):has-text('failed')");
+        inspect("workflows");
+        page.click("workflows-screen a:text-is('%s')".formatted(run));
+        page.waitForSelector("tr:has-text('publish'):has-text('check did not complete')");
+        inspect("workflow-run");
+
+        page.click("a:text-is('fit')");
+        page.waitForSelector("[data-lead] a:text-is('%s')".formatted(run));
+        page.click("[data-lead] a:text-is('weights')");
+        page.waitForSelector("results-screen td[data-label=Files]:text-is('1')");
+        page.fill("[name=with]", "queue:nowhere");
+        page.click("button:text-is('Share')");
+        page.waitForSelector("form .field-error:has-text('nowhere')");
+        inspect("result");
+        page.click(".screen-head a:text-is('Results')");
+        page.waitForSelector("results-screen a.name");
+        inspect("results-list");
     }
 }

@@ -303,7 +303,7 @@ class TeamBrowserIT {
         submit("{name: 'fit', run: 'echo good > $STOKER_OUTPUT_DIR/weights', result: 'model'}");
         show(ada, "results");
         ada.waitForSelector("results-screen td:has-text('ready')");
-        ada.click("results-screen button.name");
+        ada.click("results-screen a.name");
         assertThat(
                         ada.waitForDownload(() -> ada.click("results-screen a[download]"))
                                 .suggestedFilename())
