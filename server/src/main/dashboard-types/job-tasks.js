@@ -12,6 +12,7 @@
  * @property {Record<string, ?number>} metrics
  * @typedef {import('../resources/dashboard/parts/table.js').Column<Task>} Column
  * @typedef {import('./curves.js').Point} Point
- * @typedef {(task: Task) => string | number | null | undefined} Value
+ * @typedef {{name: string, tasks: number, notFinite: number}} Metric
+ * @typedef {{all: Metric[], metric: string, highest: boolean, ranked: Task[], best?: Task}} Ranking
  */
 export {};

@@ -24,7 +24,9 @@ const blockerTable = (
 ) => html`<h3>Blocked by</h3><div class="table-wrap capped" tabindex="0"><table data-blockers>
   <thead><tr><th>Job</th><th>User</th><th class="num">GPUs</th><th>Expected to end</th></tr></thead>
   <tbody>${blockers.map(
-    (one) => html`<tr><td><a class="quiet-link mono" href=${link('job', String(one.job))}>${one.job}</a></td>
+    (
+      one,
+    ) => html`<tr><td><a class="quiet-link mono" href=${link('job', String(one.job))}>${one.task ?? one.job}</a></td>
     <td class="clip">${one.owner}</td><td class="num">${one.gpus}</td><td>${fromNow(one.expectedRelease)}${one.atLimit ? ' at the latest' : ''}</td></tr>`,
   )}</tbody></table></div>`;
 

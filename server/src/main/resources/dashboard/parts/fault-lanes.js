@@ -10,7 +10,7 @@ const TICK_PIXELS = 170;
 
 // Faults over time: one lane a node, a bar from its report until it was closed.
 class FaultLanes extends Part {
-  static properties = { faults: { attribute: false }, minutes: { type: Number }, width: { state: true } };
+  static properties = { faults: { attribute: false }, minutes: { type: Number }, nodes: { type: Number }, width: { state: true } };
 
   constructor() {
     super();
@@ -46,7 +46,7 @@ class FaultLanes extends Part {
       ${lanes.map((node) => html`<div class="lane" .style=${`height:${LANE}px`}><span class="mono muted clip-text">${node}</span>
         ${shown.filter((f) => f.spec.node === node).map((f) => this.bar(f, x, to))}</div>`)}
       ${lanes.length ? '' : html`<p class="muted lane-none">No fault in this window.</p>`}</div>
-      ${nodes.length > MOST_LANES ? html`<p class="muted">The first ${MOST_LANES} of ${nodes.length} nodes</p>` : ''}`;
+      ${this.nodes > MOST_LANES ? html`<p class="muted">The first ${lanes.length} of ${this.nodes} nodes</p>` : ''}`;
   }
 
   bar(fault, x, to) {

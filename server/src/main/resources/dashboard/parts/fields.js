@@ -26,9 +26,10 @@ const WITH_UNIT = { limit: '2h', time: '2h', duration: '2h', memory: '16GiB' };
  * Runs a form's action, and shows each error at its field, or else below the form.
  * @param {Event} event
  * @param {(values: Record<string, string>) => Promise<unknown>} action
+ * @param {Record<string, string>} fields by the code of a problem that names none
  * @returns {Promise<boolean>} whether it went well
  */
-export async function send(event, action) {
+export async function send(event, action, fields = {}) {
   event.preventDefault();
   const form = /** @type {HTMLFormElement} */ (event.target);
   const values = Object.fromEntries(
@@ -40,7 +41,9 @@ export async function send(event, action) {
     .map((name) => ({ pointer: name, message: `expected a unit, as in ${WITH_UNIT[name]}, found ${values[name]}` }));
   if (!errors.length)
     await action(values).catch((problem) => {
-      errors = problem.errors?.length ? problem.errors : [{ pointer: '', message: problem.message }];
+      errors = problem.errors?.length
+        ? problem.errors
+        : [{ pointer: fields[problem.code] ?? '', message: problem.message }];
     });
   for (const { pointer, message } of errors.toReversed()) {
     const field = /** @type {HTMLElement | undefined} */ (

@@ -10,7 +10,7 @@ import { jobMark } from './marks.js';
 import { listing } from './table.js';
 import './line-chart.js';
 
-/** @import { Task, Column, Point, Value } from 'types/job-tasks.js' */
+/** @import { Task, Column, Point, Metric, Ranking } from 'types/job-tasks.js' */
 
 const MAX_TASKS = 1_000;
 const MAX_METRICS = 64;
@@ -19,20 +19,8 @@ const MAX_COMPARED = 8;
 const COLOURS = ['curve-b', 'curve-a', 'curve-c', 'curve-d'];
 const LOWER_IS_BETTER = /loss|err|perplexity|second|latency|(^|[^a-z])(ppl|r?mse|mae|[wc]er|fid|nll|bpb)($|[^a-z])/i;
 
-/** @param {Task[]} tasks @param {'values' | 'metrics'} field */
-const names = (tasks, field) => [...new Set(tasks.flatMap((task) => Object.keys(task[field])))];
-
 /** @param {string} name @returns {(task: Task) => number | null | undefined} */
 const metricOf = (name) => (task) => (Object.hasOwn(task.metrics, name) ? task.metrics[name] : undefined);
-
-/** Tasks with NaN or without a value come last in both directions. @param {Task[]} tasks @param {Value} value @param {boolean} down */
-const sorted = (tasks, value, down) =>
-  tasks.toSorted((one, other) => {
-    const [a, b] = [value(one) ?? null, value(other) ?? null];
-    if (a === null || b === null) return Number(a === null) - Number(b === null);
-    const order = Number(a) - Number(b);
-    return (Number.isNaN(order) ? String(a).localeCompare(String(b)) : order) * (down ? -1 : 1);
-  });
 
 /** A choice of the address, or undefined without one. @param {string} name */
 const flag = (name) => (filters()[name] ? filters()[name] === 'true' : undefined);
@@ -44,38 +32,37 @@ class JobTasks extends JobPanel {
   /** @type {Map<number, {stamp: string, metric: string, points: Point[]}>} */
   curves = new Map();
 
-  tasks = new Fresh(
-    this,
-    async (/** @type {AbortSignal} */ signal) => {
-      const page = await get(this.url(`tasks${query({ limit: MAX_TASKS })}`), signal);
-      await this.readCurves(page.items, signal);
-      return page;
-    },
-    5_000,
-  );
+  tasks = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.read(signal), 5_000);
 
-  /** @param {Task[]} tasks */
-  ranking(tasks) {
-    const all = names(tasks, 'metrics').sort();
+  /** @param {AbortSignal} signal */
+  async read(signal) {
+    /** @param {string} sort */
+    const sorted = (sort) => get(this.url(`tasks${query({ sort, limit: MAX_TASKS })}`), signal);
+    /** @type {Metric[]} */
+    const all = (await get(this.url('task-metrics?limit=1000'), signal)).items;
+    const names = all.map(({ name }) => name);
     const { search } = this.job.spec;
     const metric =
-      filters().metric ?? search?.metric ?? lossName(all) ?? all.find((name) => name !== 'step_seconds') ?? '';
+      filters().metric ?? search?.metric ?? lossName(names) ?? names.find((name) => name !== 'step_seconds') ?? '';
     const goal = search && metric === search.metric ? search.goal === 'max' : undefined;
     const highest = flag('highest') ?? goal ?? !LOWER_IS_BETTER.test(metric);
-    const value = metricOf(metric);
-    const ranked = sorted(tasks, value, highest).filter((task) => value(task) !== undefined);
+    const order = metric ? `${highest ? '-' : ''}metrics.${metric}` : 'index';
+    const sort = filters().sort ?? order;
+    const top = await sorted(order);
+    /** @type {Task[]} */
+    const ranked = top.items.filter((/** @type {Task} */ task) => metricOf(metric)(task) !== undefined);
     // A task that broke off has a value of an early step, which cannot be compared.
     const best =
       ranked.find((task) => task.best && highest === goal) ??
       ranked.find((task) => ['COMPLETED', 'RUNNING'].includes(task.state));
-    return { all, metric, highest, value, ranked, best };
+    await this.readCurves(metric, ranked, signal);
+    return { ...(sort === order ? top : await sorted(sort)), sort, all, metric, highest, ranked, best };
   }
 
-  /** Reads the curves of the best tasks, and again only when a task has reported more. @param {Task[]} tasks @param {AbortSignal} signal */
-  async readCurves(tasks, signal) {
-    const { metric, value, ranked } = this.ranking(tasks);
+  /** Reads the curves of the best tasks, and again only when a task has reported more. @param {string} metric @param {Task[]} ranked @param {AbortSignal} signal */
+  async readCurves(metric, ranked, signal) {
     const read = async (/** @type {Task} */ task) => {
-      const stamp = `${metric} ${task.step} ${value(task)}`;
+      const stamp = `${metric} ${task.step} ${task.metrics[metric]}`;
       let known = this.curves.get(task.id);
       if (known?.stamp !== stamp) {
         const { items } = await get(`/api/v1/jobs/${task.id}/series${query({ name: metric })}`, signal);
@@ -89,46 +76,37 @@ class JobTasks extends JobPanel {
   /** @param {Record<string, unknown>} change */
   choose(change) {
     refine(change);
-    if ('highest' in change) this.tasks.refresh();
+    if (!('linear' in change)) this.tasks.refresh();
   }
 
   render() {
     const { metadata, spec } = this.job;
-    const page = this.tasks.value;
-    /** @type {Task[]} */
-    const tasks = page?.items ?? [];
-    const ranking = this.ranking(tasks);
-    const column = filters().column ?? (ranking.metric ? `metric ${ranking.metric}` : 'Task');
-    const down = flag('down') ?? (Boolean(ranking.metric) && ranking.highest);
-    /** @type {Map<string, Value>} */
-    const values = new Map();
-    /** @type {(key: string, label: string, value: Value, cell: Column[1], style?: string) => Column} */
-    const sortable = (key, label, value, cell, style) => {
-      values.set(key, value);
-      const sort = () => this.choose({ column: key, down: key === column && !down });
-      return [label, cell, style, { sort, order: key === column ? (down ? 'descending' : 'ascending') : undefined }];
-    };
-    /** @type {(key: string, label: string, value: Value, style: string) => Column} */
-    const plain = (key, label, value, style) => sortable(key, label, value, (task) => value(task) ?? '–', style);
-    const columns = [
-      sortable('Task', 'Task', (task) => task.index, taskLink),
-      sortable(
-        'State',
-        'State',
-        (task) => task.state,
-        (task) => jobMark(task.state),
-      ),
-      plain('Exit code', 'Exit code', (task) => task.exitCode, 'num'),
-      ...names(tasks, 'values').map((name) => plain(`value ${name}`, name, (task) => task.values[name], 'mono')),
-      plain('Step', 'Step', (task) => task.step, 'num'),
-      ...ranking.all
-        .slice(0, MAX_METRICS)
-        .map((name) =>
-          sortable(`metric ${name}`, name, metricOf(name), (task) => metricMark(metricOf(name)(task)), 'num'),
-        ),
+    /** @type {Ranking & {items: Task[], sort: string}} */
+    const page = this.tasks.value ?? { items: [], all: [], ranked: [] };
+    const { items, all, sort } = page;
+    /** @type {(key: string, label: string, cell: Column[1], style?: string) => Column} */
+    const sortable = (key, label, cell, style) => [
+      label,
+      cell,
+      style,
+      {
+        sort: () => this.choose({ sort: sort === key ? `-${key}` : key }),
+        order: { [key]: 'ascending', [`-${key}`]: 'descending' }[sort],
+      },
     ];
-    const items = sorted(tasks, values.get(column) ?? ((task) => task.index), down);
-    return html`${ranking.ranked.length ? this.chart(ranking) : nothing}
+    const columns = [
+      sortable('index', 'Task', taskLink),
+      sortable('state', 'State', (task) => jobMark(task.state)),
+      sortable('exitCode', 'Exit code', (task) => task.exitCode ?? '–', 'num'),
+      ...Object.keys(items[0]?.values ?? {}).map((name) =>
+        sortable(`values.${name}`, name, (task) => task.values[name], 'mono'),
+      ),
+      sortable('step', 'Step', (task) => task.step ?? '–', 'num'),
+      ...all
+        .slice(0, MAX_METRICS)
+        .map(({ name }) => sortable(`metrics.${name}`, name, (task) => metricMark(metricOf(name)(task)), 'num')),
+    ];
+    return html`${page.ranked.length ? this.chart(page) : nothing}
       <section class="panel"><header><h2>Tasks</h2><span class="grow"></span>
       <a class="button small" href=${link('compare', '', {
         jobs: items
@@ -137,13 +115,14 @@ class JobTasks extends JobPanel {
           .map((task) => task.id)
           .join(),
       })}>Compare the top rows</a><code class="mono">stoker tasks ${metadata.id}</code></header>
-      <div class="body flush">${listing({ value: page && { ...page, items }, problem: this.tasks.problem }, columns, nothing)}</div>
-      ${ranking.all.length > MAX_METRICS ? html`<p class="pager muted">The first ${MAX_METRICS} of ${count(ranking.all.length)} metrics</p>` : nothing}
+      <div class="body flush">${listing(this.tasks, columns, nothing)}</div>
+      ${all.length > MAX_METRICS ? html`<p class="pager muted">The first ${MAX_METRICS} of ${count(all.length)} metrics</p>` : nothing}
       ${mayReadLog(spec) ? nothing : html`<p class="pager muted">Values and metrics are shown only to ${spec.user} and operators.</p>`}</section>`;
   }
 
-  /** @param {ReturnType<JobTasks['ranking']>} ranking */
-  chart({ all, metric, highest, value, ranked, best }) {
+  /** @param {Ranking} ranking */
+  chart({ all, metric, highest, ranked, best }) {
+    const value = metricOf(metric);
     const drawn = ranked.slice(0, MAX_CURVES);
     /** @param {string | number} id */
     const pointsOf = (id) => {
@@ -159,26 +138,24 @@ class JobTasks extends JobPanel {
       colour: COLOURS[i] ?? 'idle',
       quiet: i >= COLOURS.length,
     }));
-    const broken = ranked.filter((task) => value(task) === null).length;
-    const { total } = this.tasks.value.metadata;
+    const { tasks = 0, notFinite = 0 } = all.find(({ name }) => name === metric) ?? {};
     /** @param {{target: HTMLSelectElement}} event */
-    const pick = ({ target }) =>
-      this.choose({ metric: target.value, highest: undefined, column: undefined, down: undefined });
-    return html`<section class="panel"><header class="row"><h2>Best task${total > MAX_TASKS ? ` of the first ${count(MAX_TASKS)}` : ''}</h2>
+    const pick = ({ target }) => this.choose({ metric: target.value, highest: undefined, sort: undefined });
+    return html`<section class="panel"><header class="row"><h2>Best task</h2>
       <span data-best>${
         !best || value(best) === null
           ? 'none'
           : html`${taskLink(best)} with ${metric} <b>${metricMark(value(best))}</b>${best.state === 'COMPLETED' ? nothing : html` ${jobMark(best.state)}`}
         <span class="mono">${valuesText(best)}</span>`
       }</span>
-      ${broken ? html`<span class="badge nan">${count(broken)} with NaN</span>` : nothing}<span class="grow"></span>
+      ${notFinite ? html`<span class="badge nan">${count(notFinite)} with NaN</span>` : nothing}<span class="grow"></span>
       <button class="small" title="Reverse the ranking" @click=${() => this.choose({ highest: !highest })}>${highest ? 'Highest' : 'Lowest'}</button>
-      <select aria-label="Metric" @change=${pick}>${all.map((name) => html`<option .selected=${name === metric} value=${name}>${name}</option>`)}</select>
+      <select aria-label="Metric" @change=${pick}>${all.map(({ name }) => html`<option .selected=${name === metric} value=${name}>${name}</option>`)}</select>
       <button class="small" aria-pressed=${log} ?disabled=${!isPositive(points)} @click=${() => this.choose({ linear: log })}>Log scale</button></header>
       <div class="body"><line-chart whole ?log=${log} axis=${axis} .series=${series} .stamp=${this.curves}
         .source=${(/** @type {string} */ id) => curve(pointsOf(id), axis === 'step')}
         label=${`${metric} by ${axis} of ${drawn.map((task) => task.name).join(', ')}`}></line-chart>
-      ${ranked.length > MAX_CURVES ? html`<p class="faint">Curves of the best ${MAX_CURVES} of ${count(ranked.length)} tasks</p>` : nothing}</div></section>`;
+      ${tasks > MAX_CURVES ? html`<p class="faint">Curves of the best ${MAX_CURVES} of ${count(tasks)} tasks</p>` : nothing}</div></section>`;
   }
 }
 customElements.define('job-tasks', JobTasks);

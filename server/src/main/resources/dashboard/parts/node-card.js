@@ -47,7 +47,7 @@ class NodeCard extends Part {
     if (!status.jobs.length) return html`<span class="faint">idle</span>`;
     const shown = status.jobs.slice(0, SHOWN_JOBS);
     return html`<span class="clip-text">${shown.map((id) => html`<a class="job-chip" href=${link('job', id)}
-      >${this.jobs?.get(id) ?? `job ${id}`}</a> `)}</span>${status.jobs.length > SHOWN_JOBS
+      >${status.tasks?.[id] ?? this.jobs?.get(id) ?? `job ${id}`}</a> `)}</span>${status.jobs.length > SHOWN_JOBS
       ? html`<span class="faint">+${status.jobs.length - SHOWN_JOBS}</span>` : ''}`;
   }
 }

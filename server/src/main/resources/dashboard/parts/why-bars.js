@@ -9,23 +9,11 @@ class WhyBars extends Part {
   render() {
     if (!this.reasons) return html`<p class="faint">…</p>`;
     if (!this.reasons.length) return html`<p class="muted">No job is pending.</p>`;
-    const most = this.reasons[0].count;
+    const most = this.reasons[0].jobs;
     return html`<ul class="why-bars">${this.reasons.slice(0, 6).map((r) => html`<li>
       <a href=${link('jobs', '', { state: 'PENDING' })} title=${r.example}>
-        <span>${r.code}</span>${bar(r.count / most, 'warn', `${r.code}: ${r.count} jobs`)}<b>${r.count}</b></a>
+        <span>${r.code}</span>${bar(r.jobs / most, 'warn', `${r.code}: ${r.jobs} jobs`)}<b>${r.jobs}</b></a>
       <small class="faint clip-text" title=${r.example}>${r.example}</small></li>`)}</ul>`;
   }
 }
 customElements.define('why-bars', WhyBars);
-
-// Groups pending jobs by the code of their reason.
-export function groupReasons(jobs) {
-  const groups = new Map();
-  for (const job of jobs) {
-    const reason = job.status.reason ?? { code: 'NotEvaluated', message: '' };
-    const group = groups.get(reason.code) ?? { code: reason.code, count: 0, example: reason.message };
-    group.count++;
-    groups.set(reason.code, group);
-  }
-  return [...groups.values()].sort((a, b) => b.count - a.count);
-}

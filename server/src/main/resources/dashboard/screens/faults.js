@@ -1,4 +1,4 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
+import { Part, Watch, Fresh, html, polled } from '../core/part.js';
 import { live, addEvents } from '../core/live.js';
 import { get } from '../core/api.js';
 import { router, link } from '../core/router.js';
@@ -15,6 +15,8 @@ import '../parts/event-list.js';
 
 const WINDOWS = [[5, '5 min'], [15, '15 min'], [60, '1 h'], [1_440, '24 h'], [10_080, '7 d'], [43_200, '30 d']];
 const MOST_ROWS = 100;
+const MOST_READ = 500;
+const minutes = () => Number(router.route.filters.minutes) || (simulates() ? 15 : 1_440);
 const INFRASTRUCTURE = new Set(['NODE', 'GPU', 'NETWORK']);
 
 // What the cluster did about faults: nodes that went and came, jobs that lost their place for it.
@@ -27,30 +29,32 @@ class FaultsScreen extends Part {
     new Watch(this, live, 'faults', 'cluster', 'events');
     new Watch(this, router, 'route');
     this.past = new Fresh(this, async (signal) => {
-      for (const fault of (await get('/api/v1/faults?limit=500&since=30d', signal)).items) {
+      for (const fault of (await get(`/api/v1/faults?limit=${MOST_READ}&since=30d`, signal)).items) {
         if (!live.faults.get(fault.metadata.id)?.status.closedAt) live.faults.set(fault.metadata.id, fault);
       }
     }, 15_000);
+    this.inside = polled(this, () => `/api/v1/fault-summary?since=${minutes()}m`, 2_000);
+    this.month = polled(this, '/api/v1/fault-summary?since=30d', 2_000);
     this.before = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=1000', signal)).items));
   }
 
   render() {
-    const minutes = Number(router.route.filters.minutes) || (simulates() ? 15 : 1_440);
+    const inside = this.inside.value ?? {};
+    const total = this.month.value?.total;
     const faults = [...live.faults.values()].sort((a, b) => !b.status.closedAt - !a.status.closedAt || b.metadata.id - a.metadata.id);
-    const after = now() - minutes * 60_000;
-    const inside = faults.filter((f) => !f.status.closedAt || Date.parse(f.status.closedAt) > after);
     return html`<div class="screen-head"><h1>Faults</h1>
-        ${segments('Window', 'minutes', WINDOWS, minutes)}
+        ${segments('Window', 'minutes', WINDOWS, minutes())}
         <span class="grow"></span>${this.numbers(inside)}</div>
-      ${problemMark(this.past.problem)}
+      ${problemMark(this.past.problem ?? this.inside.problem)}
       <div class="stack">
         <section class="panel"><header><h2>Timeline</h2><span class="grow"></span>
           <span class="lane-key"><i class="fault-bar open"></i>open <i class="fault-bar over"></i>closed ${simulates() ? html`<i class="fault-bar over injected"></i>injected` : ''}</span></header>
-          <div class="body"><fault-lanes .faults=${faults} .minutes=${minutes}></fault-lanes></div></section>
+          <div class="body"><fault-lanes .faults=${faults} .minutes=${minutes()} .nodes=${inside.nodes}></fault-lanes>
+            ${inside.total > MOST_READ ? html`<p class="muted">Of closed faults, only the newest are drawn</p>` : ''}</div></section>
         ${mayOperate() && simulates() ? html`<section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
           <div class="body"><fault-form></fault-form></div></section>` : ''}
         <div class="halves">
-          <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${faults.length > MOST_ROWS ? `The first ${MOST_ROWS} of ` : ''}${count(faults.length)}</span></header>
+          <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${total > MOST_ROWS ? `The first ${MOST_ROWS} of ` : ''}${count(total)}</span></header>
             <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall" tabindex="0">${this.table(faults.slice(0, MOST_ROWS))}</div>`
               : empty('No faults yet', 'Failures of nodes, GPUs and networks appear here.')}</div></section>
           <section class="panel"><header><h2>What followed</h2></header>
@@ -58,12 +62,9 @@ class FaultsScreen extends Part {
         </div></div>`;
   }
 
-  numbers(faults) {
-    const open = faults.filter((f) => !f.status.closedAt).length;
-    const times = faults.filter((f) => f.status.closedAt).map((f) => f.status.openSeconds).sort((a, b) => a - b);
-    const at = (share) => times[Math.min(times.length - 1, Math.floor(times.length * share))];
-    return html`<dl class="brief"><div><dt>in window</dt><dd>${faults.length}</dd></div><div><dt>open</dt><dd data-stat="open-faults">${open}</dd></div>
-      <div><dt>median time open</dt><dd>${duration(at(.5))}</dd></div><div><dt>p95</dt><dd>${duration(at(.95))}</dd></div></dl>`;
+  numbers({ total, open, medianOpenSeconds, p95OpenSeconds }) {
+    return html`<dl class="brief"><div><dt>in window</dt><dd>${count(total)}</dd></div><div><dt>open</dt><dd data-stat="open-faults">${count(open)}</dd></div>
+      <div><dt>median time open</dt><dd>${duration(medianOpenSeconds)}</dd></div><div><dt>p95</dt><dd>${duration(p95OpenSeconds)}</dd></div></dl>`;
   }
 
   table(faults) {

@@ -77,7 +77,7 @@ class NodesScreen extends Part {
       <td class="num muted">${trim(status.cpu.heldMilli / 1000)}/${trim(status.cpu.totalMilli / 1000, 0)}</td>
       <td class="num muted" title="held by jobs, and in all">${trim(status.memory.heldMib / 1024)}/${trim(status.memory.totalMib / 1024, 0)} GiB${bar(status.memory.heldMib / status.memory.totalMib || 0)}</td>
       <td class="num muted">${status.disk ? diskFree(status.disk) : '–'}</td>
-      <td>${status.jobs.slice(0, 3).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 3 ? `+${status.jobs.length - 3}` : ''}</td>
+      <td>${status.jobs.slice(0, 3).map((id) => html`<a class="job-chip" href=${link('job', id)}>${status.tasks?.[id] ?? id}</a> `)}${status.jobs.length > 3 ? `+${status.jobs.length - 3}` : ''}</td>
       <td class="num muted" title=${status.stateSince}>${between(Date.parse(status.stateSince))}</td>
       <td class="row-actions">${!mayOperate() ? '' : status.drained
         ? html`<button class="small" @click=${() => this.act(undrain, node)}>Undrain</button>`

@@ -9,9 +9,9 @@ import { link } from '../core/router.js';
 import { GPU_STATES } from '../core/states.js';
 import { amount, periodStart } from '../core/usage.js';
 import { clockMark, empty, spark, warningMark } from '../parts/marks.js';
-import { groupReasons } from '../parts/why-bars.js';
 import { timeRange } from '../parts/segments.js';
 import { lastError } from '../parts/last-error.js';
+import '../parts/why-bars.js';
 import '../parts/free-gpus.js';
 import '../parts/line-chart.js';
 import '../parts/node-card.js';
@@ -36,7 +36,7 @@ class OverviewScreen extends Part {
   constructor() {
     super();
     new Watch(this, live, 'cluster', 'nodes', 'events', 'layout');
-    this.waiting = polled(this, '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', 2_000);
+    this.waiting = polled(this, '/api/v1/wait-reasons', 2_000);
     this.active = polled(this, '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', 2_000);
     this.failed = polled(this, `/api/v1/jobs?state=${FAILED}&withoutTasks=true&since=1d&sort=-status.finishedAt&limit=4`, 10_000);
     this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${periodStart('hour').toISOString()}`, signal), 60_000);
@@ -61,8 +61,7 @@ class OverviewScreen extends Part {
         </div>
         <div class="stack">
           <section class="panel"><header><h2>Why jobs wait</h2><span class="grow"></span><span>${count(c.jobs.pending)}</span></header>
-            <div class="body"><why-bars .reasons=${this.waiting.value && groupReasons(this.waiting.value.items)}></why-bars>
-              ${this.waiting.value?.metadata.continue ? html`<p class="muted note">Of the 500 jobs that have waited longest</p>` : ''}</div></section>
+            <div class="body"><why-bars .reasons=${this.waiting.value?.items}></why-bars></div></section>
           ${this.failures(c)}
           <section class="panel"><header><h2>Recent events</h2></header>
             <div class="body"><event-list .events=${live.events.filter(isNews)} most="16"></event-list></div></section>
@@ -87,7 +86,7 @@ class OverviewScreen extends Part {
   }
 
   headline(c) {
-    const oldest = this.waiting.value?.items[0]?.status.waitSeconds;
+    const oldest = this.waiting.value && Math.max(0, ...this.waiting.value.items.map((one) => one.waitSeconds));
     const { wastedRatio, idleGpuHours } = this.usage.value?.total ?? {};
     const held = c.gpus.total ? c.gpus.heldMilli / (c.gpus.total * 1000) : 0;
     const madeUp = c.telemetry?.simulatedGpus ? 'simulated' : '';

@@ -30,7 +30,7 @@ class QueuesScreen extends Part {
       tell(`Queue ${name} added; jobs select it with “queue: ${name}”`);
       form.reset();
       this.queues.refresh();
-    });
+    }, { update_refused: 'name', invalid_parameter: 'name' });
   }
 
   render() {

@@ -23,8 +23,8 @@ const owns = ({ owner }) => owner === myName() || mayAdminister();
 const stateOf = ({ state, problem }) => html`${state}${problem ? detail(problem) : nothing}`;
 
 /** @param {Version} version */
-const provenance = ({ job, jobName, checkpoint, step, commit, dirty, namedInputs }) =>
-  html`<a class="job-chip" href=${link('job', String(job))}>${job}</a> ${jobName}${detail(
+const provenance = ({ job, task, jobName, checkpoint, step, commit, dirty, namedInputs }) =>
+  html`<a class="job-chip" href=${link('job', String(job))}>${task ?? job}</a> ${jobName}${detail(
     [
       checkpoint && 'checkpoint',
       step && `step ${step}`,
@@ -70,7 +70,9 @@ class ResultsScreen extends Part {
     /** @param {SubmitEvent} event */
     const submit = async (event) => {
       const form = /** @type {HTMLFormElement} */ (event.target);
-      if (await send(event, (values) => this.share(result, 'share', values.with.match(/[^\s,]+/g) ?? []))) form.reset();
+      const fields = { unknown_queue: 'with', update_refused: 'with' };
+      if (await send(event, (values) => this.share(result, 'share', values.with.match(/[^\s,]+/g) ?? []), fields))
+        form.reset();
     };
     return html`<form class="pager" @submit=${submit}>
       <label><input name="with" required placeholder="bob, queue:nlp" aria-label="Users and queues"></label><button class="small">Share</button>

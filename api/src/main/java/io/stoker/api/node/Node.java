@@ -49,6 +49,8 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
             @Nullable Double maxTemperatureCelsius,
             @Nullable Double powerWatts,
             @Doc("jobs that hold something on it") List<Long> jobs,
+            @Doc("names such as `12_7` of those that are tasks, by job number") @Omitted
+                    @Nullable Map<String, String> tasks,
             @Doc("named resources") Map<String, Count> resources,
             @Doc("of the agent's directory; null where no agent reports it") @Nullable Disk disk,
             @Doc("who drained it")

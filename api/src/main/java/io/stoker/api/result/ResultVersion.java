@@ -1,6 +1,7 @@
 package io.stoker.api.result;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import io.stoker.api.schema.Values;
 import java.util.List;
@@ -17,6 +18,8 @@ public record ResultVersion(
         @Doc("the nodes that have a copy, and `resultStore`") List<String> copies,
         @Doc("why it lacks a copy") @Nullable String problem,
         long job,
+        @Doc("of an array's task, such as `12_7`, while the job's record is kept") @Omitted
+                @Nullable String task,
         String jobName,
         @Doc("whose storage it counts for") String queue,
         @Doc("whether it is the job's checkpoint") boolean checkpoint,

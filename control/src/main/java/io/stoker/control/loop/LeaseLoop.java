@@ -210,11 +210,7 @@ public final class LeaseLoop implements Loop {
                 }
             } else if (expired) {
                 actions.propose(
-                        new Command.LoseNode(
-                                now,
-                                node.id(),
-                                "silent for %d ms".formatted(silence),
-                                node.incarnation()));
+                        new Command.LoseNode(now, node.id(), "no heartbeat", node.incarnation()));
             } else if (silence >= config.suspectAfterMillis() && node.state() == NodeState.UP) {
                 actions.propose(new Command.SuspectNode(now, node.id()));
             }

@@ -190,7 +190,22 @@ class AnswersBrowserIT {
         show(ben, "job/" + job);
 
         leadsWith(ben, "[data-remedies]:has-text('gpus: 1')", ".advice p:has-text('changed copy')");
+        show(ben, "overview");
+        ben.waitForSelector("why-bars li b");
         TeamBrowserIT.call(ben, "POST", "jobs/" + job + "/cancel", "{}");
+
+        Object array = submit(ben, "{array: '0-0', gpus: 1, cpus: 0.1, run: 'sleep 900'}");
+        String task = ":text-is('%s_0')".formatted(array);
+        ben.waitForSelector("node-card .job-chip" + task);
+        show(ben, "nodes");
+        ben.waitForSelector("tr[data-node=n01] .job-chip" + task);
+        Object blocked = submit(ben, "{gpus: 4, cpus: 0.1, run: 'true'}");
+        show(ben, "job/" + blocked);
+        ben.waitForSelector("[data-blockers] a" + task);
+        TeamBrowserIT.call(ben, "POST", "jobs/" + blocked + "/cancel", "{}");
+        TeamBrowserIT.call(ben, "POST", "jobs/" + array + "/cancel", "{}");
+        show(ben, "home");
+        ben.waitForSelector("free-gpus b:text-is('1 free')");
     }
 
     @Test
@@ -210,6 +225,7 @@ class AnswersBrowserIT {
                 losses + " .nan",
                 losses + ":text-is('10')");
         assertThat(ben.locator(losses).allTextContents()).containsExactly("9", "10", "NaN");
+        assertThat(ben.innerText("job-tasks header .nan")).isEqualTo("1 with NaN");
         ben.click("job-tasks th button:has-text('loss')");
         ben.waitForSelector("job-tasks th[aria-sort=descending]");
         assertThat(ben.locator(losses).allTextContents()).containsExactly("10", "9", "NaN");

@@ -124,7 +124,7 @@ class FormsBrowserIT {
         page.fill("queues-screen [name=name]", "robotics");
         page.click("text=Add queue");
 
-        page.waitForSelector(".field-error:has-text('exists already')");
+        page.waitForSelector("[name=name] + .field-error:has-text('exists already')");
         assertThat(read("queues/robotics", "spec").get("paused")).isEqualTo(true);
         assertThat(page.innerText("tr:has([data-queue=robotics])"))
                 .contains("no such node yet: n99");
@@ -273,7 +273,7 @@ class FormsBrowserIT {
     void aTaskKeepsItsNameAndValuesAndACrashedOneIsNotTheBest() {
         Object sweep =
                 submit(
-                        "{name: 'sweep', cpus: 0.1, retries: 0, matrix: {L: ['1', '2', '3']}, run: 'stoker-notify progress --step 5 --loss $L; test $L != 1'}");
+                        "{name: 'sweep', cpus: 0.1, retries: 0, matrix: {L: ['1', '2', '3']}, run: 'stoker-notify progress --step 5 --loss $L; echo w > $STOKER_OUTPUT_DIR/w; test $L != 1'}");
         show("job/" + sweep);
         page.waitForSelector(".screen-head :text('failed')");
         page.waitForSelector("job-tasks tr:has-text('failed')");
@@ -292,6 +292,10 @@ class FormsBrowserIT {
         page.waitForSelector("job-screen h1 :text-is('%s_1')".formatted(sweep));
         assertThat(page.innerText("[data-lead]")).contains("job " + sweep, "L=2");
         inspect("task");
+        TeamBrowserIT.call(
+                page, "POST", "results/of-task/versions", "{job: '%s_1'}".formatted(sweep));
+        show("results/of-task");
+        page.waitForSelector("td[data-label=From] a:text-is('%s_1')".formatted(sweep));
     }
 
     @Test
@@ -449,7 +453,7 @@ class FormsBrowserIT {
         page.waitForSelector("results-screen td[data-label=Files]:text-is('1')");
         page.fill("[name=with]", "queue:nowhere");
         page.click("button:text-is('Share')");
-        page.waitForSelector("form .field-error:has-text('nowhere')");
+        page.waitForSelector("[name=with] + .field-error:has-text('nowhere')");
         inspect("result");
         page.click(".screen-head a:text-is('Results')");
         page.waitForSelector("results-screen a.name");

@@ -74,7 +74,7 @@ class LargeFleetBrowserIT {
         page.waitForSelector("health-screen tr[data-node=sim-280]");
         assertThat(page.innerText("health-screen tr[data-node] .state")).isEqualTo("failed");
         show("nodes?state=lost");
-        page.waitForSelector("tr[data-node=sim-280]:has-text('ago:')");
+        page.waitForSelector("tr[data-node=sim-280]:has-text('ago: no heartbeat')");
 
         demo.send("POST", "/api/v1/nodes/sim-280/drain", "{}");
         page.click("tr[data-node=sim-280] button:text-is('Undrain')");
@@ -148,6 +148,8 @@ class LargeFleetBrowserIT {
         show("faults");
         page.waitForSelector("fault-lanes :text('The first 24 of')");
         page.waitForSelector("header :text('The first 100 of')");
+        page.waitForFunction(
+                "() => document.querySelector('[data-stat=open-faults]').textContent >= 150");
         assertThat(page.locator("tr[data-fault] button").count()).isEqualTo(100);
         show("overview");
         page.waitForSelector("[data-stat=busy]:text-matches('^[1-9]')");

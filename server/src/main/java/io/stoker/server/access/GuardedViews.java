@@ -360,10 +360,11 @@ final class GuardedViews implements Views {
 
     @Override
     public SortedMap<Integer, JobProgress.Worker> progress(long jobId) {
-        if (!sees(jobId)) {
+        SortedMap<Integer, JobProgress.Worker> workers = all.progress(jobId);
+        if (workers.isEmpty() || !sees(jobId)) {
             return Collections.emptySortedMap();
         }
-        return reads(jobId) ? all.progress(jobId) : PrivateFields.hidden(all.progress(jobId));
+        return reads(jobId) ? workers : PrivateFields.hidden(workers);
     }
 
     @Override

@@ -179,6 +179,23 @@ public final class HistoryReader {
                         limit));
     }
 
+    /// A fault that is over, without its report.
+    public record ClosedFault(long id, int nodeId, long openMillis) {}
+
+    /// {@return all closed faults that were open between two times}
+    public List<ClosedFault> closedFaults(long sinceAt, long untilAt) {
+        return history.read(connection ->
+                new Sql(
+                                "select id, node_id, closed_at - opened_at from faults where closed_at <> 0 and closed_at >= ? and opened_at <= ?",
+                                sinceAt,
+                                untilAt)
+                        .rows(
+                                connection,
+                                row ->
+                                        new ClosedFault(
+                                                row.getLong(1), row.getInt(2), row.getLong(3))));
+    }
+
     private List<FaultImage> faults(Sql where) {
         return history.read(connection ->
                 new Sql("select record from faults where")

@@ -12,9 +12,12 @@ import io.stoker.model.checkpoint.ResumeChoice;
 import io.stoker.model.command.Command;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
+import io.stoker.model.health.FaultKind;
+import io.stoker.model.health.FaultReport;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.StateImage;
 import io.stoker.model.measure.MeasuredUse;
+import io.stoker.model.node.NodeSpec;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.server.history.UsageQuery.Group;
 import io.stoker.testing.Seeded;
@@ -89,6 +92,25 @@ abstract class HistoryContract {
             assertThat(total(replica.usage(group))).as("by %s", group).isEqualTo(total);
         }
         assertThat(stored(replica)).isEqualTo(jobs);
+    }
+
+    @Test
+    void findsTheClosedFaultsOfAPeriod() throws SQLException {
+        NodeSpec node = NodeSpec.simulated("n0", 8, "H100");
+        var fault = new FaultReport(FaultKind.GPU_ERROR, 0, false, "Xid 79");
+        List<Command> journal =
+                List.of(
+                        new Command.RegisterNode(2, node, "boot", List.of()),
+                        new Command.ReportFault(10, 0, fault),
+                        new Command.ClearFault(40, 1, "ada"),
+                        new Command.ReportFault(50, 0, fault));
+        try (Replica replica = new Replica(config("a")).apply(journal, 4).written()) {
+            HistoryReader reader = replica.history.reader();
+            assertThat(reader.closedFaults(0, 60))
+                    .containsExactly(new HistoryReader.ClosedFault(1, 0, 30));
+            assertThat(reader.closedFaults(41, 60)).isEmpty();
+            assertThat(reader.closedFaults(0, 9)).isEmpty();
+        }
     }
 
     @Test

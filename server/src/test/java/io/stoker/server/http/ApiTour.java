@@ -172,6 +172,7 @@ final class ApiTour {
                 POST /api/v1/jobs {'name':'sweep','array':'0-2%1','workload':'sleep','gpus':0.5,
                  'realm':'simulated'} => /metadata /status/tasks
                 GET /api/v1/jobs/3/tasks?limit=2
+                GET /api/v1/jobs/3/task-metrics
                 POST /api/v1/jobs?dryRun {'run':'x','gpus':{'mig':'2g.20gb'}}
                 POST /api/v1/jobs?dryRun {'run':'x','roles':[{'name':'a','workers':2,'cpus':3,
                  'gpus':'H100:1','memory':'2GiB'},{'name':'b','workers':3}]} => /spec/roles
@@ -353,6 +354,8 @@ final class ApiTour {
                 GET /api/v1/faults
                 POST /api/v1/faults/1/clear
                 GET /api/v1/faults/1 => /status
+                GET /api/v1/fault-summary?since=15m
+                GET /api/v1/wait-reasons
                 """);
         int spare = api.cluster.join("n9", Realm.REAL, 1);
         api.run(

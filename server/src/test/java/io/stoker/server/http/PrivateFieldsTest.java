@@ -129,6 +129,11 @@ class PrivateFieldsTest {
             assertThat(door.get(owner, path).body()).contains("0.8642", MARKER);
             assertThat(door.get(viewer, path).body()).doesNotContain("0.8642", MARKER);
         }
+        assertThat(door.get(owner, "/api/v1/jobs/6/task-metrics").body()).contains(MARKER);
+        assertThat(door.get(viewer, "/api/v1/jobs/6/task-metrics").body()).doesNotContain(MARKER);
+        String sorted = "/api/v1/jobs/6/tasks?sort=-values.X";
+        assertThat(door.get(owner, sorted).json().at("/items/0/name").asText()).isEqualTo("6_1");
+        assertThat(door.get(viewer, sorted).json().at("/items/0/name").asText()).isEqualTo("6_0");
     }
 
     @Test

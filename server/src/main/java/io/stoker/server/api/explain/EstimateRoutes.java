@@ -5,6 +5,7 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.explain.Estimate;
 import io.stoker.api.explain.EstimateCalibration;
 import io.stoker.api.explain.UserShare;
+import io.stoker.api.explain.WaitReasonCount;
 import io.stoker.api.explain.Why;
 import io.stoker.api.job.EstimatedStart;
 import io.stoker.api.job.JobSubmission;
@@ -71,6 +72,15 @@ public final class EstimateRoutes implements ResourceApi {
                         .from(Route.Source.LEADER)
                         .replies(Why.class),
                 Route.get(
+                                "/api/v1/wait-reasons",
+                                TAG,
+                                "All pending jobs counted by why they wait, the most frequent reason first",
+                                this::waitReasons)
+                        .needs(AccessRole.VIEWER)
+                        .from(Route.Source.LEADER)
+                        .paged()
+                        .lists(WaitReasonCount.class),
+                Route.get(
                                 "/api/v1/user-shares",
                                 TAG,
                                 "Users' shares of their queues, the heaviest first",
@@ -116,6 +126,16 @@ public final class EstimateRoutes implements ResourceApi {
         return JobShape.waits(job) && !request.query().flag("quick")
                 ? turns.take(request, () -> whyOnFork(request))
                 : quickWhy(job);
+    }
+
+    private Reply waitReasons(Request request) {
+        List<WaitReasonCount> all = WaitReasonCounts.of(controller.views(), controller.now());
+        return Listing.of(request.query())
+                .page(
+                        "WaitReasonCountList",
+                        controller.views().index(),
+                        Listing.search(request, all, WaitReasonCount::code),
+                        count -> count);
     }
 
     private Reply userShares(Request request) {

@@ -4,6 +4,7 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.node.Fault;
 import io.stoker.api.node.FaultInjection;
+import io.stoker.api.node.FaultSummary;
 import io.stoker.api.node.NewFault;
 import io.stoker.api.stream.FaultChanges;
 import io.stoker.model.access.AccessRole;
@@ -87,6 +88,16 @@ public final class FaultRoutes implements ResourceApi {
                         .query("until", "string", "only those that were opened by this time")
                         .query("zone", "string", "time zone for times that have none; default UTC")
                         .lists(Fault.class),
+                Route.get(
+                                "/api/v1/fault-summary",
+                                TAG,
+                                "Counts all faults, also those of the history",
+                                this::summary)
+                        .needs(AccessRole.VIEWER)
+                        .query("since", "string", "only those that were open since this time")
+                        .query("until", "string", "only those that were opened by this time")
+                        .query("zone", "string", "time zone for times that have none; default UTC")
+                        .replies(FaultSummary.class),
                 Route.post(
                                 "/api/v1/faults",
                                 TAG,
@@ -200,6 +211,10 @@ public final class FaultRoutes implements ResourceApi {
                                 .toList());
         Collections.reverse(wanted);
         return Listing.of(query).page("FaultList", views.index(), wanted, this::shape);
+    }
+
+    private Reply summary(Request request) {
+        return Reply.json(FaultCounts.of(TimeRange.of(request.query(), controller.now()), views));
     }
 
     private List<FaultImage> faults(TimeRange time, Optional<NodeImage> node) {

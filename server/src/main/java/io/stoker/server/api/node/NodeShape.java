@@ -153,6 +153,7 @@ public final class NodeShape {
         Readings readings = new Readings();
         readings.add(views.telemetry(image.id()));
         Cluster.Telemetry measured = readings.total();
+        Map<String, String> tasks = places.tasksOn(image.id());
         return new Node.Status(
                 SuspendedNode.is(image) ? "SUSPENDED" : image.state().name(),
                 display(image),
@@ -171,6 +172,7 @@ public final class NodeShape {
                 measured.maxTemperatureCelsius(),
                 measured.powerWatts(),
                 places.jobsOn(image.id()),
+                tasks.isEmpty() ? null : tasks,
                 resources(image),
                 views.disk(image.id())
                         .map(disk -> new Node.Disk(disk.totalBytes() >> 20, disk.freeBytes() >> 20))

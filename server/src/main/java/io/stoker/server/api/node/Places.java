@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Who holds what on which node, gathered in one pass over the jobs.
 public final class Places {
@@ -79,5 +80,15 @@ public final class Places {
     /// {@return the jobs that hold something on a node, each once}
     public List<Long> jobsOn(int nodeId) {
         return on(nodeId).stream().map(place -> place.job().id()).distinct().toList();
+    }
+
+    /// {@return the names of the tasks among those jobs, by job number}
+    Map<String, String> tasksOn(int nodeId) {
+        Map<String, String> names = new TreeMap<>();
+        for (Place place : on(nodeId)) {
+            JobImage job = place.job();
+            job.spec().task().ifPresent(task -> names.put(Long.toString(job.id()), task.text()));
+        }
+        return names;
     }
 }

@@ -7,9 +7,12 @@ import io.stoker.api.result.ResultVersions;
 import io.stoker.model.result.NamedResult;
 import io.stoker.model.result.Provenance;
 import io.stoker.model.result.Version;
+import io.stoker.server.api.job.JobShape;
+import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.http.Json;
 import io.stoker.server.result.ResultViews;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A named result as the API shows it.
 record NamedResultShape(ResultViews results) {
@@ -37,6 +40,7 @@ record NamedResultShape(ResultViews results) {
                 version.places().stream().map(results::name).toList(),
                 Json.orNull(version.problem()),
                 from.jobId(),
+                taskName(from.jobId()),
                 from.jobName(),
                 from.queue(),
                 from.isCheckpoint(),
@@ -46,5 +50,14 @@ record NamedResultShape(ResultViews results) {
                 from.dirty(),
                 from.inputJobs(),
                 from.inputVersions());
+    }
+
+    private @Nullable String taskName(long jobId) {
+        try {
+            return results.views().anyJob(jobId).map(JobShape::taskName).orElse(null);
+        } catch (HistoryUnavailableException away) {
+            // Results are in the state, and stay readable without the history.
+            return null;
+        }
     }
 }
