@@ -74,7 +74,7 @@ class LargeFleetBrowserIT {
         page.waitForSelector("health-screen tr[data-node=sim-280]");
         assertThat(page.innerText("health-screen tr[data-node] .state")).isEqualTo("failed");
         show("nodes?state=lost");
-        page.waitForSelector("tr[data-node=sim-280]:has-text('ago: no heartbeat')");
+        page.waitForSelector("tr[data-node=sim-280]:has-text('ago: the simulated node went down')");
 
         demo.send("POST", "/api/v1/nodes/sim-280/drain", "{}");
         page.click("tr[data-node=sim-280] button:text-is('Undrain')");
