@@ -23,6 +23,8 @@ SYSTEMS = {"stoker": "Stoker", "older": "older Stoker", "slurm": "tuned Slurm", 
 ROWS = {
     "array": "array of {tasks:,} tasks until all have ended, s",
     "memory": "idle agent's memory, MiB",
+    "controller": "controller's memory a minute after the array, MiB",
+    "sbatch": "the array again, through `sbatch`, s",
     "run": "run `true` and wait, ms",
     "srun": "`srun true`, ms",
     "start": "submission until the process starts, ms",
@@ -81,7 +83,14 @@ class Measurement:
         time.sleep(2)
 
     def array(self) -> float:
-        command, begun = self.system.array(self.sizes.tasks), time.monotonic()
+        return self._array("array", self.system.array(self.sizes.tasks))
+
+    def sbatch(self) -> float | None:
+        tasks = [f"--array=1-{self.sizes.tasks}", "--wrap", "exec true"]
+        return self._array("sbatch", self.system.sbatch + tasks) if self.system.sbatch else None
+
+    def _array(self, row: str, command: list[str]) -> float:
+        begun = time.monotonic()
         self.system.call(*command)
         while (left := self.system.tasks_left()) and time.monotonic() < begun + self.sizes.array_seconds:
             time.sleep(0.2)
@@ -89,7 +98,7 @@ class Measurement:
         if left >= self.sizes.tasks:
             raise TimeoutError(f"no task has ended after {seconds:.0f} s")
         if left:
-            self.extrapolated.append("array")
+            self.extrapolated.append(row)
             self.system.cancel()
             until(lambda: not self.system.tasks_left())
         return seconds * self.sizes.tasks / (self.sizes.tasks - left)
@@ -97,6 +106,10 @@ class Measurement:
     def memory(self) -> float:
         time.sleep(self.sizes.idle_seconds)
         return resident_kib(self.system.agent.pid) / 1024
+
+    def controller(self) -> float:
+        time.sleep(5 * self.sizes.idle_seconds)
+        return resident_kib(self.system.controller.pid) / 1024
 
     def run(self, name: str = "run") -> float | None:
         command = self.system.interactive.get(name)

@@ -27,10 +27,12 @@ def until(condition: Callable[[], object], seconds: float = 60) -> None:
 class System:
     """The test host ends the daemons."""
 
+    controller: subprocess.Popen[bytes]
     agent: subprocess.Popen[bytes]
     version: str
     listing: list[str]
     interactive: dict[str, list[str]] = {}
+    sbatch: list[str] = []
 
     def __init__(self, work: Path) -> None:
         self.work = work
@@ -99,6 +101,7 @@ class Stoker(System):
         self.call("stoker", "compat", "slurm", "--install", f"{work}/bin")
         self.version = self.call("stoker", "version", "--client").splitlines()[0]
         self.listing = ["stoker", "jobs"]
+        self.sbatch = ["sbatch", "--gpus=1"]
         self.interactive = {"run": ["stoker", "run", "--gpus", "1", "--", "true"], "srun": ["srun", "--gpus=1", "true"]}
 
         def command(role: str, *options: str) -> list[str]:
@@ -108,7 +111,7 @@ class Stoker(System):
         sockets = self.folder("/run/stoker", CONTROLLER_USER)
         home = str(self.folder("controller", CONTROLLER_USER))
         controller = command("controller", "--http", "127.0.0.1:25000", "--raft", "127.0.0.1:25001")
-        self.daemon("controller", CONTROLLER_USER, controller, HOME=home, USER="stoker")
+        self.controller = self.daemon("controller", CONTROLLER_USER, controller, HOME=home, USER="stoker")
         until((sockets / "sign-in.sock").exists)
         home = str(self.folder("root"))
         self.agent = self.daemon("agent", 0, command("agent", "--gpus", str(SLOTS)), HOME=home, USER="root")
@@ -158,6 +161,7 @@ class Slurm(System):
         self.variables["SLURM_CONF"] = self.write("slurm.conf", "\n".join(settings))
         self.version = self.call("sinfo", "--version").strip()
         self.listing = ["squeue"]
+        self.sbatch = ["sbatch"]
         self.interactive = {"run": ["srun", "true"], "srun": ["srun", "true"]}
         munge = self.folder("/run/munge")
         (munge / "key").touch(0o600)
@@ -165,7 +169,7 @@ class Slurm(System):
         files = [f"--key-file={munge}/key", f"--seed-file={munge}/seed"]
         self.daemon("munge", 0, ["munged", "-Ff", "--num-threads=10", *files])
         until((munge / "munge.socket.2").exists)
-        self.daemon("controller", 0, ["/usr/sbin/slurmctld", "-D"])
+        self.controller = self.daemon("controller", 0, ["/usr/sbin/slurmctld", "-D"])
         until(lambda: self.call("sinfo", check=False))
         self.agent = self.daemon("agent", 0, ["/usr/sbin/slurmd", "-D"])
         until(lambda: self.call("sinfo", "-h", "-t", "idle", "-o", "%N").strip())
@@ -199,7 +203,7 @@ class Nomad(System):
         self.variables |= {"NOMAD_ADDR": self.URL, "CHECKPOINT_DISABLE": "1", "DOCKER_HOST": f"unix://{work}/none"}
         self.version = self.call("nomad", "version").splitlines()[0]
         self.listing = ["nomad", "job", "status", "single"]
-        self._start("controller", 25000, server={"enabled": True, "bootstrap_expect": 1})
+        self.controller = self._start("controller", 25000, server={"enabled": True, "bootstrap_expect": 1})
         # A client that registers before the server has its keys tries again only after many seconds.
         until(lambda: "active" in self.call("nomad", "operator", "root", "keyring", "list", check=False))
         options = {
