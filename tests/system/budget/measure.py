@@ -150,7 +150,7 @@ def tasks(work: Path, name: str, *flags: str) -> dict[str, int]:
 
 def tasks_as_user(work: Path) -> dict[str, int]:
     require_test_host()
-    # A task needs prlimit only where its account's limits differ from the agent's. The mount is the test host's own.
+    # As on most nodes, the account's limit of open files is not the agent's. The mount is the test host's own.
     (work / "limits.conf").write_text(f"{ACCOUNT} - nofile 999\n")
     subprocess.run(["mount", "--bind", work / "limits.conf", "/etc/security/limits.conf"], check=True)
     return tasks(work, "task-as-user", "--job-user=submitter", f"--system-users={ACCOUNT}")

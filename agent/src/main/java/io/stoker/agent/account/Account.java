@@ -41,6 +41,10 @@ public record Account(
         return words;
     }
 
+    public Account withoutLimits() {
+        return new Account(name, uid, gid, home, groups, List.of());
+    }
+
     /// {@return a system program as this account} Its jobs can inspect it, so it has neither the
     /// agent's variables, folder nor terminal.
     public ProcessBuilder command(String... argv) {

@@ -30,6 +30,11 @@ final class Marker {
         this.changed = since;
     }
 
+    /// The caller has the worker's rights.
+    boolean exists() {
+        return Files.isRegularFile(file);
+    }
+
     /// {@return the checkpoint that the file names, when it has changed since the last call}
 
     Optional<Said.Checkpoint> changed() {

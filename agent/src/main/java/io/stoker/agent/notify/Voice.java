@@ -115,10 +115,21 @@ final class Voice {
         if (!reports) {
             readPrinted(now);
         }
-        for (Marker marker : markers) {
+        for (Marker marker : writtenMarkers()) {
             marker.changed().ifPresent(saved -> take(saved, marker.changedAt(), now, checkpoints));
         }
         return new Turn(readTo, readTo != before, checkpoints, more);
+    }
+
+    /// Few jobs write one, so one look with the worker's rights serves all.
+    private List<Marker> writtenMarkers() {
+        try {
+            return markers.isEmpty()
+                    ? markers
+                    : places.files().access(() -> markers.stream().filter(Marker::exists).toList());
+        } catch (IOException noRights) {
+            return List.of();
+        }
     }
 
     private static long size(Path file) {

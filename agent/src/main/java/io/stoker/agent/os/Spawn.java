@@ -84,22 +84,45 @@ public final class Spawn {
             Path directory,
             Path input,
             Path log) {
+        return watch(pid(argv, environment, directory, input, log));
+    }
+
+    /// The same in a mount namespace of its own.
+    public Optional<Child> startIn(
+            MountNamespace namespace,
+            List<String> argv,
+            Map<String, String> environment,
+            Path directory,
+            Path input,
+            Path log) {
+        return watch(namespace.start(() -> pid(argv, environment, directory, input, log)));
+    }
+
+    /// {@return the number of the new process, 0 for none}
+    private int pid(
+            List<String> argv,
+            Map<String, String> environment,
+            Path directory,
+            Path input,
+            Path log) {
         List<String> variables = new ArrayList<>(environment.size());
         for (Map.Entry<String, String> one : environment.entrySet()) {
             if (one.getKey().contains("=")) {
-                return Optional.empty();
+                return 0;
             }
             variables.add(one.getKey() + "=" + one.getValue());
         }
         if (hasNul(argv) || hasNul(variables)) {
-            return Optional.empty();
+            return 0;
         }
-        int pid;
         try (Arena arena = Arena.ofConfined()) {
-            pid = start(arena, texts(arena, argv), texts(arena, variables), directory, input, log);
+            return start(arena, texts(arena, argv), texts(arena, variables), directory, input, log);
         } catch (Throwable unexpected) {
             throw new IllegalStateException("posix_spawn(3) threw", unexpected);
         }
+    }
+
+    private Optional<Child> watch(int pid) {
         if (pid == 0) {
             return Optional.empty();
         }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /// Mounts file systems in memory without starting a program. For 64-bit Linux, as root.
 final class Tmpfs {
-    private static final MethodHandle MOUNT =
+    static final MethodHandle MOUNT =
             Libc.function(
                     "mount",
                     FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS));

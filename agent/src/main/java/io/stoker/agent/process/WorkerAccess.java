@@ -184,6 +184,7 @@ public final class WorkerAccess {
         Spawn.Child child =
                 enclosure.start(
                         command.words(),
+                        Optional.empty(),
                         command.environment(),
                         command.directory(),
                         Path.of("/dev/null"),

@@ -2,12 +2,14 @@ package io.stoker.agent.sandbox;
 
 import io.stoker.agent.launch.ShellFragment;
 import io.stoker.agent.launch.WorkerCommand;
+import io.stoker.agent.os.MountNamespace;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// A folder or file that a worker's programs find under another name, in a mount namespace of their
 /// own. Mounts that the node gets later, such as an automounter's, reach that namespace.
@@ -19,7 +21,7 @@ public record Bind(Path source, Path target, boolean readOnly) {
 
     /// A job of the agent's own user has its variables here already.
     private static final String MOUNT =
-            "LD_PRELOAD= LD_LIBRARY_PATH= /bin/mount -n \"$1\" \"$2\" ${3:+\"$3\"} || exit 126; shift 3\n";
+            "LD_PRELOAD= LD_LIBRARY_PATH= LC_ALL=C /bin/mount -n \"$1\" \"$2\" ${3:+\"$3\"} || exit 126; shift 3\n";
 
     /// A mount on a file of the node's root would reach the node. So the mount that holds the file
     /// leaves its peer group meanwhile, and joins it again with `MOVE_MOUNT_SET_GROUP`, for which
@@ -70,6 +72,16 @@ public record Bind(Path source, Path target, boolean readOnly) {
         }
         String propagation = "--propagation=" + (shared ? "unchanged" : "slave");
         return command.after(List.of("/usr/bin/unshare", "--mount", propagation));
+    }
+
+    /// {@return the namespace that [#around] would make, if the only mount is `/dev/shm`} The shim
+    /// can then run in it too; other mounts may hide files that the shim writes.
+    static Optional<MountNamespace> aroundShim(List<Bind> binds, boolean jobMounts) {
+        return binds.stream()
+                .findFirst()
+                .filter(one -> binds.size() == 1 && !one.readOnly())
+                .filter(one -> one.target().equals(ShmFolder.NODE))
+                .map(one -> new MountNamespace(one.source(), one.target(), jobMounts));
     }
 
     private WorkerCommand hiddenFromNode(WorkerCommand inner) {

@@ -1,10 +1,12 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.account.Account;
 import io.stoker.agent.cgroup.DiskRate;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Limits;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.launch.WorkerCommand;
+import io.stoker.agent.os.MountNamespace;
 import io.stoker.agent.os.Privileges;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -18,12 +20,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Starts the programs of this node's workers so that a bad one harms neither the node nor others.
 /// Safe to call from any thread.
 public final class Enclosure {
     private static final int LEAST_PROCESSES = 4_096;
     private static final int PROCESSES_A_CORE = 1_024;
+
+    /// The limit in which an account usually differs, because a JVM raises its own. One below 100
+    /// is left to `prlimit`, since the shim opens files too.
+    private static final Pattern OPEN_FILES = Pattern.compile("nofile=(\\d{3,18}):(\\d{3,18})");
+
+    /// A shim's command that leaves its mount to the agent.
+    public record Shortcut(MountNamespace namespace, List<String> command) {}
+
     private final Confinement confinement;
 
     private final int processes;
@@ -72,14 +85,43 @@ public final class Enclosure {
     }
 
     /// {@return the command that makes these mounts as root, and becomes the worker's user}
-    public WorkerCommand confine(
-            WorkerDirectory directory, List<Bind> mounts, WorkerCommand command)
-            throws IOException {
-        Optional<JobUser> user = user(directory);
+    public WorkerCommand confine(Optional<JobUser> user, List<Bind> mounts, WorkerCommand command) {
         return Bind.around(
                 mounts,
-                user.isEmpty() || confinement.newPrivileges(),
+                jobMounts(user),
                 command.after(user.map(JobUser::become).orElse(List.of())));
+    }
+
+    private boolean jobMounts(Optional<JobUser> user) {
+        return user.isEmpty() || confinement.newPrivileges();
+    }
+
+    /// {@return what does the work of [#confine] with fewer programs, for the usual worker}
+    ///
+    /// @param underShim makes a command of [#command]
+    public Optional<Shortcut> shortcut(
+            Optional<JobUser> user,
+            List<Bind> mounts,
+            WorkerCommand command,
+            UnaryOperator<List<String>> underShim) {
+        return Bind.aroundShim(mounts, jobMounts(user))
+                .map(namespace ->
+                        new Shortcut(
+                                namespace,
+                                user.map(one -> asAccount(one.account(), command, underShim))
+                                        .orElseGet(() -> underShim.apply(command.words()))));
+    }
+
+    private static List<String> asAccount(
+            Account account, WorkerCommand command, UnaryOperator<List<String>> underShim) {
+        Matcher files = OPEN_FILES.matcher(String.join(" ", account.limits()));
+        if (!files.matches()) {
+            return underShim.apply(command.after(account.become()).words());
+        }
+        return Shim.withOpenFiles(
+                Long.parseLong(files.group(1)),
+                Long.parseLong(files.group(2)),
+                underShim.apply(command.after(account.withoutLimits().become()).words()));
     }
 
     /// {@return a worker's own `/tmp`, where workers have one}
@@ -164,15 +206,27 @@ public final class Enclosure {
     /// Starts a worker's shim, which reads `input` and prints into the log.
     ///
     /// @param command one of [#command]
+    /// @param shortcut is tried first
     public Spawn.Child start(
-            List<String> command, Map<String, String> environment, Path work, Path input, Path log)
+            List<String> command,
+            Optional<Shortcut> shortcut,
+            Map<String, String> environment,
+            Path work,
+            Path input,
+            Path log)
             throws IOException {
         if (!confinement.newPrivileges()) {
             privileges.giveUp();
         }
-        Optional<Spawn.Child> child =
-                spawn.flatMap(one ->
-                        one.start(Shim.inItsSession(command), environment, work, input, log));
+        Optional<Spawn.Child> child = Optional.empty();
+        if (spawn.isPresent() && shortcut.isPresent()) {
+            List<String> argv = Shim.inItsSession(shortcut.get().command());
+            MountNamespace namespace = shortcut.get().namespace();
+            child = spawn.get().startIn(namespace, argv, environment, work, input, log);
+        }
+        if (spawn.isPresent() && child.isEmpty()) {
+            child = spawn.get().start(Shim.inItsSession(command), environment, work, input, log);
+        }
         if (child.isPresent()) {
             return child.get();
         }

@@ -27,11 +27,13 @@ public final class PrivateShm {
     @GuardedBy("this")
     private @Nullable Boolean tmpfs;
 
+    /// @param files the worker's rights
     /// @param variables the worker's, which name its MPS daemon
     /// @param folders what the worker must find under the node's names
     public void prepare(
             Order.StartWorker order,
             WorkerDirectory directory,
+            UserFiles files,
             Map<String, String> variables,
             List<Path> folders)
             throws IOException, Program.NotRunnable {
@@ -42,10 +44,7 @@ public final class PrivateShm {
         // started.
         boolean wanted =
                 ShmFolder.exists(attempt) || asked(order) && !peerUsesNodes(order, directory);
-        if (wanted
-                && !usesMps(order, variables)
-                && !wouldHide(directory.files(), folders)
-                && mountable()) {
+        if (wanted && !usesMps(order, variables) && !wouldHide(files, folders) && mountable()) {
             new ShmFolder(directory.path()).join(attempt, tmpfs());
         }
     }

@@ -104,10 +104,20 @@ public final class Shim {
     ///
     /// @return such a command that runs no program after this time in `/proc/uptime`
     public static List<String> startingBy(long uptimeMillis, List<String> command) {
-        var limited = new ArrayList<>(command);
+        return beginningWith("_latest=" + uptimeMillis / 1_000, command);
+    }
+
+    /// {@return such a command that sets the limits of open files for itself and the program}
+    static List<String> withOpenFiles(long soft, long hard, List<String> command) {
+        return beginningWith(
+                "ulimit -n " + hard + " && ulimit -S -n " + soft + " || exit 126", command);
+    }
+
+    private static List<String> beginningWith(String line, List<String> command) {
+        var changed = new ArrayList<>(command);
         int text = command.indexOf("-c") + 1;
-        limited.set(text, "_latest=" + uptimeMillis / 1_000 + "\n" + command.get(text));
-        return limited;
+        changed.set(text, line + "\n" + command.get(text));
+        return changed;
     }
 
     /// What the program left behind may be a client of MPS, whose GPU work must be ended first.

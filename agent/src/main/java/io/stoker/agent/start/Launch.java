@@ -101,7 +101,7 @@ final class Launch {
     /// Touches a path that only a wrapper opens, so that a hang is found early and under its name.
     void probe(Path path) throws IOException {
         waitsFor(path);
-        directory.files().exists(path);
+        JobUser.filesOf(user).exists(path);
     }
 
     JobSpec job() {

@@ -7,6 +7,7 @@ import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.sandbox.Bind;
+import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.PrivateShm;
 import io.stoker.agent.sandbox.Program;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,46 +136,66 @@ public final class Launcher {
         WrapperWait.begin(launch, node.environment().nodeName());
         SortedMap<String, String> outside = launch.variables;
         Path startsIn = Path.of("/");
-        List<String> argv;
+        Enclosure enclosure = node.enclosure();
+        WorkerCommand command = launch.command;
+        List<Bind> mounts = List.of();
         if (launch.image.isPresent()) {
             outside = ContainerSteps.engineVariables(node.containers());
-            argv = ContainerSteps.engineCommand(node.containers(), launch);
         } else if (launch.user.isPresent()) {
             outside = Handover.carrying(launch.variables);
-            argv = confine(directory, launch.command.after(Handover.entering(launch.work)));
+            command = command.after(Handover.entering(launch.work));
+            mounts = mounts(directory);
         } else {
             startsIn = launch.work;
-            argv = confine(directory, launch.command);
+            mounts = mounts(directory);
         }
+        List<String> argv =
+                launch.image.isPresent()
+                        ? ContainerSteps.engineCommand(node.containers(), launch)
+                        : enclosure.confine(launch.user, mounts, command).words();
         // By this the guard of the lease knows them.
         outside.put("STOKER_NOTIFY", directory.notifications().toString());
-        List<String> shim =
-                node.enclosure()
-                        .command(
-                                directory.path(),
-                                spec.memoryMib(),
-                                launch.cell.joins(),
-                                launch.scriptContainer.export().apply(argv));
-        if (node.devices().mps().serves(directory)) {
-            shim = Shim.leavingItsGroup(shim);
-        }
+        List<String> exported = launch.scriptContainer.export().apply(argv);
         Path input = node.pipes().input(launch.key);
-        long latestUptimeMillis = ProcessStat.uptimeMillis() + launch.start.commit();
+        UnaryOperator<List<String>> underShim = commit(launch, spec);
+        // An image is exported outside the worker's mounts and limits.
+        Optional<Enclosure.Shortcut> shortcut =
+                exported.equals(argv)
+                        ? enclosure.shortcut(launch.user, mounts, command, underShim)
+                        : Optional.empty();
         Spawn.Child child =
-                node.enclosure()
-                        .start(
-                                Shim.startingBy(latestUptimeMillis, shim),
-                                outside,
-                                startsIn,
-                                input,
-                                directory.log());
+                enclosure.start(
+                        underShim.apply(exported),
+                        shortcut,
+                        outside,
+                        startsIn,
+                        input,
+                        directory.log());
         return new Started(directory, spec, launch.cell, child);
+    }
+
+    /// {@return what puts the shim in front of a command} It runs none once the lease is over.
+    private UnaryOperator<List<String>> commit(Launch launch, WorkerDirectory.Spec spec)
+            throws IOException {
+        List<Path> joins = launch.cell.joins();
+        boolean usesMps = node.devices().mps().serves(launch.directory);
+        long latestUptimeMillis = ProcessStat.uptimeMillis() + launch.start.commit();
+        return argv -> {
+            List<String> shim =
+                    node.enclosure()
+                            .command(launch.directory.path(), spec.memoryMib(), joins, argv);
+            return Shim.startingBy(latestUptimeMillis, usesMps ? Shim.leavingItsGroup(shim) : shim);
+        };
     }
 
     /// {@return the words that run a command with a worker's mounts, as its user}
     public List<String> confine(WorkerDirectory worker, WorkerCommand command) throws IOException {
-        List<Bind> mounts = steps.stream().flatMap(step -> step.mounts(worker).stream()).toList();
-        return node.enclosure().confine(worker, mounts, command).words();
+        Enclosure enclosure = node.enclosure();
+        return enclosure.confine(enclosure.user(worker), mounts(worker), command).words();
+    }
+
+    private List<Bind> mounts(WorkerDirectory worker) {
+        return steps.stream().flatMap(step -> step.mounts(worker).stream()).toList();
     }
 
     /// Releases all that a worker or its failed start holds, but keeps its files. The worker must

@@ -5,6 +5,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.sandbox.Bind;
+import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.PrivateShm;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -55,7 +56,12 @@ final class ResourceSteps {
                             node.directories().outputs());
             node.enclosure()
                     .shm()
-                    .prepare(launch.order, launch.directory, launch.variables, needed);
+                    .prepare(
+                            launch.order,
+                            launch.directory,
+                            JobUser.filesOf(launch.user),
+                            launch.variables,
+                            needed);
         }
 
         @Override

@@ -229,7 +229,10 @@ public record WorkerDirectory(Path path) {
 
     /// {@return access to the files that the worker controls}
     public UserFiles files() throws IOException {
-        return ofUnrecordedUser() ? UserFiles.ofOwner(work()) : new UserFiles(account());
+        Optional<Account> account = account();
+        return account.isEmpty() && ofUnrecordedUser()
+                ? UserFiles.ofOwner(work())
+                : new UserFiles(account);
     }
 
     /// {@return whether an earlier version, which recorded no account, opened this folder to the
@@ -443,7 +446,10 @@ public record WorkerDirectory(Path path) {
     private <T> Optional<T> read(String name, Function<String, T> meaning) {
         Path file = path.resolve(name);
         try {
-            return Optional.of(meaning.apply(SmallFile.regularText(file, MOST_FILE_BYTES)));
+            // Most notes are absent, and an exception costs more than the look.
+            return Files.isRegularFile(file)
+                    ? Optional.of(meaning.apply(SmallFile.text(file, MOST_FILE_BYTES)))
+                    : Optional.empty();
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException spoilt) {
             return Optional.empty();
         }
