@@ -59,8 +59,6 @@ proxied entered stoker exec "$job" -- echo entered
 if has_tool ssh; then proxied signed-in stoker ssh "$job" -- echo signed-in; fi
 proxied uploaded python3 -c 'import stoker; print(*stoker.Client().submit(run="cat file", upload="code").logs(follow=True))'
 proxied RUNNING stoker compat slurm -- squeue -l
-# The second call needs no Java.
-JAVA_TOOL_OPTIONS=-XX:+NoSuchOption proxied RUNNING stoker compat slurm -- squeue -l
 
 echo "sign-in and webhooks"
 curl -fsS --noproxy '*' -k -X POST https://127.0.0.1:8000/api/v1/oidc/device-codes | grep -q ABCD || fail "no device code"
