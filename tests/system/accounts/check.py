@@ -261,7 +261,10 @@ def uploads_and_outputs() -> None:
     refused("found a pipe", "bob", "cp", f"{own}:pipe", ".")
     refused("without '..'", "bob", "cp", f"{own}:../{job}/secret", ".")
     refused("there is no", "bob", "cp", f"{own}:{outputs}/secret", ".")
-    # Root could read this file.
+    output("bob", "cp", f"{own}:closed", "own-closed")
+    # The agent, as root, could read this file.
+    [closed] = TOP.glob("n?/agent/**/closed")
+    os.chown(closed, 0, 0)
     refused("permission denied", "bob", "cp", f"{own}:closed", ".")
 
     refused("ada", "bob", "delete-outputs", job)
