@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a worker prints goes into its log, and into a file that its job names.
 class OutputFileTest {
@@ -73,36 +72,6 @@ class OutputFileTest {
                 .isEqualTo(Files.readString(directory.resolve("logs/a-0007.out")));
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "true",
-                "sleep 0.99",
-                "until [ -s out ]; do sleep 0.1; done",
-                "rm $TMPDIR/.uncopied"
-            })
-    void theFileGetsEachLineOnceWheneverTheProgramEnds(String between) {
-        String script = "echo one; %s; echo two".formatted(between);
-
-        assertThat(run(1, script, new OutputRules("out", false))).isZero();
-        assertThat(directory.resolve("out")).hasContent("one\ntwo\n");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"true", "until [ -s out ]; do sleep 0.1; done"})
-    void theFileGetsTheOutputOfAWorkerThatIsKilled(String before) {
-        run(1, "echo one; %s; kill -KILL 0".formatted(before), new OutputRules("out", false));
-
-        assertThat(directory.resolve("out")).hasContent("one\n");
-    }
-
-    @Test
-    void aFullDiskFailsAJobWhoseLogIsCopiedWhileItRuns() {
-        String script = "echo one; while [ -s $TMPDIR/.uncopied ]; do sleep 0.1; done";
-
-        assertThat(run(1, script, new OutputRules("/dev/full", false))).isEqualTo(74);
-    }
-
     /// Small images have no more than busybox.
     @Test
     @Tag("system")
@@ -114,7 +83,7 @@ class OutputFileTest {
             Files.createSymbolicLink(tools.resolve(name), busybox);
         }
         JobSpec spec =
-                AgentProcessTest.script("echo one; sleep 1.5; echo two")
+                AgentProcessTest.script("echo one; sleep 0.5; echo two")
                         .withEnvironment(new TreeMap<>(Map.of("PATH", tools.toString())))
                         .withWorkingDirectory(directory.toString())
                         .withOutput(new OutputRules("small.out", false));

@@ -17,15 +17,11 @@ import java.util.Optional;
 /// ended, whatever signals its group gets. An image may have no `tail` that knows when to end, as
 /// that of busybox; then the log is copied piece by piece. A file that cannot be made, or stays
 /// incomplete, fails the worker.
-///
-/// The copying begins after a second, so a shorter worker's log is copied once, at its end. If such
-/// a worker is killed, [OutputCopy] does that. It cannot for a container, whose copying therefore
-/// begins at once.
 public final class OutputFile {
 
     private static final String TEXT =
             """
-            _log=$1 _file=$2 _first=$3 _copied=$4 _uncopied=$5; shift 5
+            _log=$1 _file=$2 _first=$3 _copied=$4; shift 4
             case $_file in */*) [ -d "${_file%/*}" ] || mkdir -p -- "${_file%/*}" 2>/dev/null ;; esac
             if [ "$_first" ]; then true > "$_file"; else true >> "$_file"; fi 2>/dev/null || {
               echo "stoker: output: '$_file' cannot be written; name a file in a folder that the job may write to" >&2
@@ -33,8 +29,7 @@ public final class OutputFile {
             }
             # Before they are there: the program may signal its whole group at once.
             trap '' HUP INT TERM
-            { command -v tail && echo > "$_uncopied"; } >/dev/null 2>&1
-            LC_ALL=C sleep 2147483647 & _end=$!
+            sleep 2147483647 & _end=$!
             pieces() {
               at=0 last=
               while [ -z "$last" ]; do
@@ -50,13 +45,6 @@ public final class OutputFile {
             }
             (
               trap '' QUIT USR1 USR2 ALRM
-              if [ -s "$_uncopied" ]; then
-                # 154 is also the code with which VTALRM ends this shell before the trap is set.
-                trap '{ kill -KILL $!; wait $!; } 2>/dev/null; exit 154' VTALRM
-                LC_ALL=C sleep 1 & wait $!
-                trap '' VTALRM
-                true 2>/dev/null > "$_uncopied"
-              fi
               if tail --pid=1 -c 0 /dev/null 2>/dev/null; then
                 exec tail -s 0.2 -c +1 -F --pid=$_end -- "$_log" 2>/dev/null >> "$_file"
               elif command -v tail head wc sleep >/dev/null; then
@@ -72,15 +60,7 @@ public final class OutputFile {
             [ ! -e "${_log%/*}/stopped" ] || { wc -c < "$_log" > "$_copied"; } 2>/dev/null
             kill -KILL $_end; wait $_end 2>/dev/null
             # A change of the log wakes tail, which would otherwise look for the end after its pause.
-            {
-              if [ -s "$_uncopied" ]; then kill -VTALRM $_copy; else chmod u+r -- "$_log"; fi
-              wait $_copy; _lost=$?
-              if [ $_lost = 154 ]; then
-                trap '' HUP INT TERM
-                true > "$_uncopied"
-                [ ! -s "$_log" ] || LC_ALL=C tail -c +1 -- "$_log" >> "$_file"; _lost=$?
-              fi
-            } 2>/dev/null
+            chmod u+r -- "$_log" 2>/dev/null; wait $_copy; _lost=$?
             # TERM interrupts the wait, and the stop then decides.
             if [ $_lost != 0 ] && [ $_lost != 143 ]; then
               echo "stoker: output: '$_file' is incomplete: its disk or quota may be full; \\`stoker logs\\` has it all" >&2
@@ -117,10 +97,7 @@ public final class OutputFile {
                         log,
                         output,
                         first ? "first" : "",
-                        log.resolveSibling(OutputCopy.COPIED),
-                        order.spec().launch().image().isEmpty()
-                                ? log.resolveSibling(OutputCopy.UNCOPIED)
-                                : ""));
+                        log.resolveSibling(OutputCopy.COPIED)));
     }
 
     /// {@return the file for a worker's output, if any, and then that for its errors, if it is

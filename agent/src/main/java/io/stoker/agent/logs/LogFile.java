@@ -18,11 +18,6 @@ public record LogFile(Path directory) {
         return directory.resolve("stdout.log");
     }
 
-    /// {@return the note of the output file to which a wrapper copies the text, if there is one}
-    public Path outputPath() {
-        return directory.resolve("output-path");
-    }
-
     /// {@return when it grew, as [WriteTimes] keeps it}
     Path times() {
         return directory.resolve("stdout.times");

@@ -23,9 +23,6 @@ public final class LogKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogKeeper.class);
     private static final long PAUSE_MILLIS = 100;
 
-    /// The copying to an output file begins after a second, and must catch up before a cut.
-    private static final long COPY_DELAY_MILLIS = 5_000;
-
     private final Path workers;
     private final LogLimit limit;
     private final Map<WorkerKey, Kept> logs = new ConcurrentHashMap<>();
@@ -68,7 +65,7 @@ public final class LogKeeper implements AutoCloseable {
 
     /// The worker is gone: looks at its log for the last time.
     public void end(WorkerKey key) {
-        Optional.ofNullable(logs.remove(key)).ifPresent(Kept::lookLast);
+        Optional.ofNullable(logs.remove(key)).ifPresent(Kept::look);
     }
 
     @Override
@@ -86,7 +83,6 @@ public final class LogKeeper implements AutoCloseable {
         private Gap gap = Gap.NONE;
         private @Nullable Runnable watcher;
         private long watchedSize;
-        private boolean ended;
 
         Kept(LogFile log, LogLimit limit) {
             this.log = log;
@@ -98,11 +94,6 @@ public final class LogKeeper implements AutoCloseable {
                 watcher = grown;
                 watchedSize = log.text().toFile().length();
             }
-        }
-
-        synchronized void lookLast() {
-            ended = true;
-            look();
         }
 
         synchronized void look() {
@@ -126,7 +117,7 @@ public final class LogKeeper implements AutoCloseable {
                 if (now.size() > noted && at - notedAt >= everyMillis) {
                     note(new WriteTimes.Entry(now.size(), Math.max(at, notedAt)));
                 }
-                if (limit.exceeded(now.size(), gap) && (ended || !isAwaitedByOutputFile())) {
+                if (limit.exceeded(now.size(), gap)) {
                     gap = limit.cut(log, now.size(), gap);
                 }
             } catch (NoSuchFileException nothingSaid) {
@@ -136,11 +127,6 @@ public final class LogKeeper implements AutoCloseable {
             } catch (RuntimeException unexpected) {
                 LOG.warn("{} could not be checked against its size limit", log.text(), unexpected);
             }
-        }
-
-        private boolean isAwaitedByOutputFile() {
-            long startedAt = log.outputPath().toFile().lastModified();
-            return Math.abs(System.currentTimeMillis() - startedAt) < COPY_DELAY_MILLIS;
         }
 
         /// An agent before this one may have looked after it.

@@ -1,7 +1,5 @@
 package io.stoker.agent.workdir;
 
-import io.stoker.agent.account.UserFiles;
-import io.stoker.agent.logs.LogFile;
 import io.stoker.agent.os.BlockingCall;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
@@ -16,9 +14,7 @@ public record OutputCopy(WorkerDirectory directory) {
     /// Where the wrapper notes, during a stop, how much of the log it has copied.
     public static final String COPIED = "tmp/.copied";
 
-    /// Has a line while the wrapper has not begun to copy the log.
-    public static final String UNCOPIED = "tmp/.uncopied";
-
+    private static final String OUTPUT_PATH = "output-path";
     private static final int PIECE_BYTES = 1 << 20;
 
     /// The file may be on a share that hangs.
@@ -26,22 +22,14 @@ public record OutputCopy(WorkerDirectory directory) {
 
     /// Records which file gets a worker's errors, for this agent or a later one.
     public void goesTo(Path file) throws IOException {
-        Files.writeString(outputPath(), file.toString());
+        Files.writeString(directory.path().resolve(OUTPUT_PATH), file.toString());
     }
 
-    private Path outputPath() {
-        return new LogFile(directory.path()).outputPath();
-    }
-
-    /// Appends the log of a worker that was killed before its wrapper began to copy, or else what
-    /// other processes printed in the grace period, after the program had ended.
+    /// Appends what other processes printed in the grace period, after the program had ended.
     public void finish() {
         Path copied = directory.path().resolve(COPIED);
-        Path uncopied = directory.path().resolve(UNCOPIED);
-        if (uncopied.toFile().length() > 0) {
-            new BlockingCall<>(() -> appendRest(false)).await(WRITE_MILLIS);
-        } else if (Files.exists(copied) && directory.stopped().isPresent()) {
-            new BlockingCall<>(() -> appendRest(true)).await(WRITE_MILLIS);
+        if (directory.stopped().isPresent() && Files.exists(copied)) {
+            new BlockingCall<>(() -> appendRest(copied)).await(WRITE_MILLIS);
         }
     }
 
@@ -50,17 +38,10 @@ public record OutputCopy(WorkerDirectory directory) {
         new BlockingCall<>(() -> append(bytes)).await(WRITE_MILLIS);
     }
 
-    /// @param begun whether the wrapper has copied a part
-    private boolean appendRest(boolean begun) {
-        Path copied = directory.path().resolve(COPIED);
-        Path uncopied = directory.path().resolve(UNCOPIED);
+    private boolean appendRest(Path copied) {
         try (InputStream log = Files.newInputStream(directory.log())) {
-            UserFiles files = directory.files();
-            if (begun) {
-                log.skipNBytes(Long.parseLong(files.text(copied, PIECE_BYTES).strip()));
-            }
-            files.access(() -> Files.deleteIfExists(copied));
-            files.access(() -> Files.deleteIfExists(uncopied));
+            log.skipNBytes(Long.parseLong(directory.files().text(copied, PIECE_BYTES).strip()));
+            directory.files().access(() -> Files.deleteIfExists(copied));
             byte[] piece = log.readNBytes(PIECE_BYTES);
             while (piece.length > 0 && append(piece)) {
                 piece = log.readNBytes(PIECE_BYTES);
@@ -73,7 +54,9 @@ public record OutputCopy(WorkerDirectory directory) {
 
     private boolean append(byte[] bytes) {
         try {
-            String file = SmallFile.regularText(outputPath(), WorkerDirectory.MOST_FILE_BYTES);
+            String file =
+                    SmallFile.regularText(
+                            directory.path().resolve(OUTPUT_PATH), WorkerDirectory.MOST_FILE_BYTES);
             directory.files().write(Path.of(file), bytes, StandardOpenOption.APPEND);
             return true;
         } catch (IOException noFile) {

@@ -12,14 +12,11 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A worker prints more than its log may keep.
 class LogLimitTest {
@@ -57,25 +54,6 @@ class LogLimitTest {
             more = piece.getMore();
         }
         return all;
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void waitsForTheCopyToAnOutputFileOnlyAtTheStart(boolean ends) throws IOException {
-        var kept = new LogKeeper.Kept(log, new LogLimit(MOST_BYTES, (_, _, _) -> true));
-        Files.write(log.text(), new byte[2 * MOST_BYTES]);
-        Files.createFile(log.outputPath());
-
-        kept.look();
-        assertThat(Gap.of(log).length()).isZero();
-
-        if (ends) {
-            kept.lookLast();
-        } else {
-            Files.setLastModifiedTime(log.outputPath(), FileTime.fromMillis(1));
-            kept.look();
-        }
-        assertThat(Gap.of(log).length()).isPositive();
     }
 
     @Test
