@@ -3,6 +3,7 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.TestWaits;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -229,7 +230,8 @@ class ResidentIT {
                     .write((UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));
             assertThat(stranger.getInputStream().read()).isEqualTo(-1);
         }
-        try (var impostor = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (var impostor =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.ofLiteral("127.0.0.1"))) {
             Files.writeString(
                     address, text.replace(" " + port + " ", " " + impostor.getLocalPort() + " "));
             Files.delete(address.resolveSibling("last-call"));

@@ -11,6 +11,7 @@ import com.networknt.schema.SpecificationVersion;
 import io.stoker.server.http.RecordedCluster.Call;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -95,7 +96,7 @@ class SchemaConformanceTest {
         for (Call call : accepted) {
             JsonNode body = Json.read(call.body(), JsonNode.class);
             JsonNode schema =
-                    body.has("jobs")
+                    body.has("jobs") && !call.target().startsWith("/api/v1/jobs/")
                             ? named("WorkflowFile")
                             : operation(call).at("/requestBody" + JSON);
             assertThat(schema.isMissingNode()).as("%s names no schema", call.target()).isFalse();
@@ -143,7 +144,8 @@ class SchemaConformanceTest {
         return api.get("paths")
                 .propertyStream()
                 .filter(item -> path.matches(item.getKey().replaceAll("\\{[^}]+}", "[^/]+")))
-                .findAny()
+                // A concrete path wins over a template.
+                .min(Comparator.comparing(item -> item.getKey().endsWith("}")))
                 .orElseThrow()
                 .getValue()
                 .get(call.method().toLowerCase(Locale.ROOT));
