@@ -127,7 +127,8 @@ def stoker(work: Path, site: Path = SITE) -> Iterator[Variables]:
     variables = base_variables(work) | {"STOKER_SERVER": f"http://{http}", "STOKER": STOKER, "STOKER_MAVEN": "no"}
     variables["PATH"] = f"{work}/bin:{variables['PATH']}"
     (work / "hosts").write_text(f"127.0.0.1 localhost n1 n2 {socket.gethostname()}\n")
-    variables["STOKER_JAVA_OPTS"] = f"-Djdk.net.hosts.file={work}/hosts"
+    # Only for the daemons: with this variable, each command would start its own Java.
+    daemon = ["env", f"STOKER_JAVA_OPTS=-Djdk.net.hosts.file={work}/hosts", STOKER]
     (work / "host/sys/devices/system/cpu").mkdir(parents=True)
     (work / "host/sys/devices/system/cpu/online").write_text("0-7\n")
     (work / "host/proc").mkdir()
@@ -144,7 +145,7 @@ def stoker(work: Path, site: Path = SITE) -> Iterator[Variables]:
             # Virtual GPUs stand in for the site's cards.
             settings.write_text(settings.read_text().replace("expectedGpus", "gpus"))
             places = ["--config", str(settings), "--data-dir", f"{work}/{node}"]
-            daemons.start(node, STOKER, *verb, *places, "--agents", agents, "--host-root", f"{work}/host")
+            daemons.start(node, *daemon, *verb, *places, "--agents", agents, "--host-root", f"{work}/host")
             daemons.await_start(node, partial(daemons.run, STOKER, "node", node, check=False))
         # The tasks of one array take the numbers below Slurm's first.
         daemons.run("scancel", daemons.run("sbatch", "--parsable", "-H", f"-a1-{FIRST_JOB - 2}", "--wrap=:").strip())
