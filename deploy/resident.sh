@@ -31,13 +31,15 @@ resident_serves() {
 
 # Sets $identity: what Java cannot change for one call. Callers that differ in it get processes of their own.
 resident_identity() {
-    local status groups line
+    local status groups stat line
     read -rd '' status </proc/$$/status
     read -rd '' groups </proc/$$/cgroup
+    read -r stat </proc/$$/stat
     # A login that a job has adopted lacks the job's variables.
     [[ $status = *Umask:* && ! $groups =~ /stoker-[0-9a-f]+/ ]] || return
     identity="$HOSTNAME|$current|${TZ+TZ=$TZ}|${LC_ALL:-}|${LC_CTYPE:-}|${LANG:-}|$groups"
-    for line in Umask Uid Gid Groups CapEff NoNewPrivs Seccomp; do
+    [[ ${stat##*) } =~ ^([^\ ]+\ ){16}([^\ ]+) ]] && identity+="|nice=${BASH_REMATCH[2]}"
+    for line in Umask Uid Gid Groups CapEff NoNewPrivs Seccomp Cpus_allowed_list; do
         [[ $status =~ $'\n'$line:[^$'\n']* ]] && identity+=${BASH_REMATCH[0]}
     done
     identity=${identity//[[:space:]]/,}

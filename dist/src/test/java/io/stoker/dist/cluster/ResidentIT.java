@@ -130,7 +130,7 @@ class ResidentIT {
     }
 
     @Test
-    void aCallHasItsCallersUmaskAndZone() throws Exception {
+    void aCallHasItsCallersUmaskZoneAndPriority() throws Exception {
         warm();
         String id =
                 bash(
@@ -139,6 +139,9 @@ class ResidentIT {
         assertThat(bash("stoker job %s -o json".formatted(id)))
                 .contains("2099-01-01T00:00", "SLURM_UMASK");
         assertThat(installed.addresses()).hasSize(2);
+        // Others would otherwise run at the priority of whoever came first.
+        bash("nice stoker nodes");
+        assertThat(installed.addresses()).hasSize(3);
         installed.close();
     }
 
