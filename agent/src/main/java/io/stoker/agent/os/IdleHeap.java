@@ -20,7 +20,10 @@ public final class IdleHeap {
     private final LongSupplier used;
     private final LongSupplier collections;
     private final Runnable collect;
+
+    /// Begins at 0, because the start is a burst too.
     private long sizeAfterCollection;
+
     private long seenCollections;
 
     IdleHeap(LongSupplier size, LongSupplier used, LongSupplier collections, Runnable collect) {
@@ -28,7 +31,6 @@ public final class IdleHeap {
         this.size = size;
         this.collections = collections;
         this.collect = collect;
-        this.sizeAfterCollection = size.getAsLong();
     }
 
     /// @param quietSeconds how long the process must have been idle

@@ -36,6 +36,12 @@ class IdleHeapTest {
     }
 
     @Test
+    void whatTheStartHasLeftIsCollectedToo() {
+        heap.look();
+        assertThat(full).isOne();
+    }
+
+    @Test
     void aLargeStateIsLeftAlone() {
         mib = 2_000;
         liveMib = 300;
