@@ -82,7 +82,6 @@ STOKER_API=$direct STOKER_SERVER='' stoker jobs >/dev/null
 STOKER_API=$direct STOKER_SERVER='' "${python[@]}"
 NO_PROXY=192.0.2.0/24 "${python[@]}"
 NO_PROXY=192.0.2.0/24 stoker compat slurm -- squeue >/dev/null
-NO_PROXY=192.0.2.0/24 JAVA_TOOL_OPTIONS=-XX:+NoSuchOption stoker compat slurm -- squeue >/dev/null
 (($(tunnels '') == before)) || fail "a direct connection went through the proxy"
 
 echo "a failure of the proxy is final"

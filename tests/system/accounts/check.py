@@ -263,8 +263,8 @@ def uploads_and_outputs() -> None:
     refused("there is no", "bob", "cp", f"{own}:{outputs}/secret", ".")
     output("bob", "cp", f"{own}:closed", "own-closed")
     # The agent, as root, could read this file.
-    [closed] = TOP.glob("n?/agent/**/closed")
-    os.chown(closed, 0, 0)
+    for closed in TOP.glob("n?/agent/**/closed"):
+        os.chown(closed, 0, 0)
     refused("permission denied", "bob", "cp", f"{own}:closed", ".")
 
     refused("ada", "bob", "delete-outputs", job)

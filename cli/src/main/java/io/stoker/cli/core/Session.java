@@ -116,7 +116,9 @@ public record Session(
 
     /// {@return the name of who runs the verb, empty when nothing tells it}
     public String user() {
-        return environment.getOrDefault("USER", System.getProperty("user.name", ""));
+        // Lmod's profile exports an empty one where there was none.
+        String named = environment.getOrDefault("USER", "");
+        return named.isEmpty() ? System.getProperty("user.name", "") : named;
     }
 
     /// {@return the file a user named, from the working directory}

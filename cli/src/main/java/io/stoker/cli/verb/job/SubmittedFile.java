@@ -53,10 +53,18 @@ public record SubmittedFile(String name, String text) {
 
     /// {@return whether it holds a cluster's settings, or was meant to}
     public boolean isSettings() {
-        Json document = isScript() ? Json.NULL : json();
+        // Spares most submissions the YAML parser.
+        if (isScript() || !mentions(SETTINGS_KINDS) && !mentions(SETTINGS_SECTIONS)) {
+            return false;
+        }
+        Json document = json();
         return SETTINGS_KINDS.contains(document.at("kind").text())
                 || document.at("run").absent()
                         && SETTINGS_SECTIONS.stream().anyMatch(key -> !document.at(key).absent());
+    }
+
+    private boolean mentions(List<String> words) {
+        return words.stream().anyMatch(text::contains);
     }
 
     /// {@return whether it is a script, or was meant to be one}
