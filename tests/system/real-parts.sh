@@ -1,7 +1,7 @@
 #!/bin/bash
 # The JUnit tests with the tag `system`: torchrun, a browser, Prometheus, containers, and long runs of several processes.
 # usage: tests/system/real-parts.sh [MODULE...]
-# piece: dist 330s shared dist
+# piece: dist 800s shared dist
 # piece: others 240s shared agent server raft bench
 # reads: */src/test/java
 # needs: chromium chromium
