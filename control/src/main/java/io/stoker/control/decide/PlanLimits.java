@@ -31,22 +31,12 @@ final class PlanLimits {
         if (!state.has(ClusterFeature.SCHEDULING_RULES)) {
             return refused;
         }
-        long at = state.lastAt();
         RunningJobs running = state.scheduling().running();
         Rules rules = state.rules().counting(state.scheduling().claims());
         var later = new ArrayList<Run>();
         // A plan does not say how these were ordered among its starts, and borrowing depends on
         // order. So each is judged alone.
-        for (Resize resize : plan.resizes()) {
-            running.find(resize.epoch())
-                    .filter(_ -> !resize.joining().isEmpty())
-                    .map(gang -> Run.growth(gang, resize.joining().size(), at))
-                    .ifPresent(run ->
-                            rules.refuses(run)
-                                    .ifPresentOrElse(
-                                            why -> refuse(resize.jobId(), why, refused),
-                                            () -> later.add(run)));
-        }
+        judgeGrowths(state, plan, rules, later, refused);
         for (ClaimDecisions.Group group :
                 plan.onlyStarts() ? List.<ClaimDecisions.Group>of() : ClaimDecisions.groups(plan)) {
             List<RunningGang> victims =
@@ -59,10 +49,13 @@ final class PlanLimits {
                     .ifPresent(claim ->
                             start(state, claim)
                                     .ifPresent(run ->
-                                            rules.refusesWithout(victims, run, claim.workers())
-                                                    .filter(why ->
-                                                            !isKeptNow(
-                                                                    state, plan, run, claim, why))
+                                            refusal(
+                                                            state,
+                                                            plan,
+                                                            run,
+                                                            claim,
+                                                            rules.refusesWithout(
+                                                                    victims, run, claim.workers()))
                                                     .ifPresentOrElse(
                                                             why ->
                                                                     refuse(
@@ -74,8 +67,7 @@ final class PlanLimits {
         for (GangPlacement gang : plan.placements()) {
             start(state, gang)
                     .ifPresent(run ->
-                            rules.refuses(run, gang.workers())
-                                    .filter(why -> !isKeptNow(state, plan, run, gang, why))
+                            refusal(state, plan, run, gang, rules.refuses(run, gang.workers()))
                                     .ifPresentOrElse(
                                             why -> refuse(gang.jobId(), why, refused),
                                             () -> rules.count(run, gang.workers())));
@@ -87,6 +79,40 @@ final class PlanLimits {
             refuseSums(rules, later, refused);
         }
         return refused;
+    }
+
+    private static void judgeGrowths(
+            ClusterState state,
+            Plan plan,
+            Rules rules,
+            List<Run> later,
+            Map<Long, Rejection> refused) {
+        for (Resize resize : plan.resizes()) {
+            state.scheduling()
+                    .running()
+                    .find(resize.epoch())
+                    .filter(_ -> !resize.joining().isEmpty())
+                    .map(gang -> Run.growth(gang, resize.joining().size(), state.lastAt()))
+                    .ifPresent(run ->
+                            rules.refuses(run)
+                                    .ifPresentOrElse(
+                                            why -> refuse(resize.jobId(), why, refused),
+                                            () -> later.add(run)));
+        }
+    }
+
+    /// {@return why a start or claim is refused} Its queue may have been paused since the plan was
+    /// made.
+    private static Optional<PendingReason> refusal(
+            ClusterState state,
+            Plan plan,
+            Run run,
+            GangPlacement gang,
+            Optional<PendingReason> ofRules) {
+        String queue = run.spec().queue();
+        return state.queuePaused(queue) && state.has(ClusterFeature.NESTED_LIMITS)
+                ? Optional.of(new PendingReason.QueuePaused(queue))
+                : ofRules.filter(why -> !isKeptNow(state, plan, run, gang, why));
     }
 
     /// {@return whether an owner is refused for a promised job that this very plan starts or claims
