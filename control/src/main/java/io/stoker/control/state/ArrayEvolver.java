@@ -267,10 +267,12 @@ public final class ArrayEvolver {
     /// The tasks that ended with their array wait again, and the array has yet to start.
     static void restReopened(ClusterState state, long arrayId) {
         Job array = Invariant.present(state.jobs.get(arrayId), "no array %d", arrayId, 0);
+        state.waiting.count(array, -1);
         Invariant.present(array.tasks, "job %d is no array", arrayId, 0)
                 .reopenRest(place ->
                         Optional.ofNullable(state.jobs.get(ArrayTask.numberOf(arrayId, place)))
                                 .map(Job::state));
+        state.waiting.count(array, 1);
         array.firstStartedAt = 0;
     }
 }
