@@ -131,6 +131,7 @@ class ResidentIT {
 
     @Test
     void aCallHasItsCallersUmaskZoneAndPriority() throws Exception {
+        installed.close();
         warm();
         String id =
                 bash(
