@@ -61,7 +61,7 @@
     <jackson.version>2.23.1</jackson.version>
     <jackson3.version>3.3.1</jackson3.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus.version>10.11.1</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -74,7 +74,7 @@
     <sqlite.version>3.55.0.0</sqlite.version>
     <postgresql.version>42.7.15</postgresql.version>
     <flyway.version>13.15.0</flyway.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <zstd.version>1.6.0-3</zstd.version>
     <kryo.version>5.7.1</kryo.version>
     <junit.version>6.1.3</junit.version>
@@ -85,7 +85,7 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.54.0</errorprone.version>
-    <recordbuilder.version>52</recordbuilder.version>
+    <recordbuilder.version>53</recordbuilder.version>
     <nullaway.version>0.14.4</nullaway.version>
     <checkstyle.version>14.6.0</checkstyle.version>
     <formatter.version>2.0.0</formatter.version>
@@ -190,7 +190,11 @@
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><version>3.3.2</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-element</artifactId><version>4.2.2</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>lit__reactive-element</artifactId><version>2.1.2</version></dependency>
-      <dependency><groupId>org.webjars.npm</groupId><artifactId>chart.js</artifactId><version>4.5.1</version></dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId><artifactId>chart.js</artifactId><version>4.6.4</version>
+        <!-- The dashboard loads the bundle, which contains its dependencies. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.webjars</groupId><artifactId>swagger-ui</artifactId><version>5.36.0</version></dependency>
       <dependency><groupId>org.webjars</groupId><artifactId>redoc</artifactId><version>2.5.1</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Times everyday commands and small tasks on Stoker, a tuned Slurm and Nomad, and prints a Markdown table.
-# usage: bench/everyday.sh [--quick] [--systems LIST] [--rows LIST] [--older ARCHIVE]     --help explains them
+# usage: bench/everyday.sh [--quick] [--systems LIST] [--rows LIST] [--older ARCHIVE] [--runs N]     --help explains them
 #
 # Needs root, rsync and the libraries that tests/system/slurm.sh names. STOKER_ARCHIVE replaces this checkout's archive.
 set -euo pipefail

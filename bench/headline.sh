@@ -1,10 +1,10 @@
 #!/bin/bash
-# Measures the headline figures of RESULTS.md, each with its peer, and prints the machine and the results.
+# Measures the headline figures of RESULTS.md three times each with its peer, and prints the machine and the results.
 # Run it as root on an idle machine. Each script's first lines say what its peer needs.
 # usage: bench/headline.sh [everyday|backfill|gateway|files|simulator|kubernetes]...
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-all=(everyday backfill gateway files simulator kubernetes)
+all=(everyday backfill gateway files simulator kubernetes) runs=3
 (($#)) || set -- "${all[@]}"
 for figure in "$@"; do
   [[ " ${all[*]} " = *" $figure "* ]] || { echo "headline: expected one of ${all[*]}; found $figure" >&2; exit 2; }
@@ -12,7 +12,7 @@ done
 
 measure() {
   case $1 in
-    everyday) bench/everyday.sh ;;
+    everyday) bench/everyday.sh --runs "$runs" ;;
     backfill) bench/slurm-backfill.sh 500 500 ;;
     gateway) ./stoker bench gateway --set rounds=2 --set streams=200 ;;
     files) STOKER_HEAP=128m bench/files.sh 1024 2 ;;
@@ -29,6 +29,10 @@ echo "$(nproc) cores of $(sed -n '/^model name/{s/.*: //p;q}' /proc/cpuinfo)"
 status=0
 for figure in "$@"; do
   printf '\n== %s (load average %s)\n' "$figure" "$(cut -d' ' -f1 /proc/loadavg)"
-  measure "$figure" || { echo "FAILED $figure"; status=1; }
+  for ((run = 0; run < runs; run++)); do
+    measure "$figure" || { echo "FAILED $figure"; status=1; }
+    # That script repeats itself, and prints the medians.
+    [[ $figure != everyday ]] || break
+  done
 done
 exit "$status"

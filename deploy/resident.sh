@@ -45,20 +45,25 @@ resident_identity() {
     identity=${identity//[[:space:]]/,}
 } 2>/dev/null
 
-# Sets $control and $port if a process for this identity has promised to serve the call, and $others to the
+# Sets $address, $control and $port if a process for this identity has promised to serve the call, and $others to the
 # number of the remaining ones.
 resident_connect() {
-    local file pid key proof served answer
+    local pid key proof served answer
     others=0
-    for file in "$folder"/*.address; do
+    for address in "$folder"/*.address; do
         served=""
-        { read -r pid port key proof && read -r served; } <"$file"
+        { read -r pid port key proof && read -r served; } <"$address"
         [[ -n $served && /proc/$pid/cwd -ef $folder ]] || continue
         if [[ $served != "$identity" || ! /proc/$pid/root -ef / || ! /proc/$pid/ns/mnt -ef /proc/$$/ns/mnt ||
             ! /proc/$pid/ns/net -ef /proc/$$/ns/net || ! /proc/$pid/ns/user -ef /proc/$$/ns/user ]]; then
             others=$((others + 1))
         elif { exec {control}<>"/dev/tcp/127.0.0.1/$port"; }; then
-            echo "$key" >&"$control" && read -rt 10 -u "$control" answer && [ "$answer" = "$proof" ] && return
+            if echo "$key" >&"$control" && read -rt 10 -u "$control" answer; then
+                [ "$answer" = "$proof" ] && return
+            elif (($? > 128)); then
+                # Later calls must not wait for it too. Without its file, it ends once it runs again.
+                rm -f "$address"
+            fi
             exec {control}<&-
         fi
     done
@@ -106,13 +111,20 @@ resident_signal() {
 
 # Exits as the command does. From here on it may have taken effect, so it is never started again.
 resident_exchange() {
-    local what value code="" signal="" copies=() descriptor
+    local what value code="" signal="" copies=() descriptor timeouts=0 how=ended
     trap 'resident_signal 1' HUP
     trap 'resident_signal 2' INT
     trap 'resident_signal 15' TERM
     printf '%s\0' $$ ${#properties[@]} "${properties[@]}" $# "$@" >&"$control"
-    while read -ru "$control" what value; do
+    # Two timeouts, because one also expires while this process is stopped itself.
+    while ((timeouts < 2)); do
+        read -rt 10 -u "$control" what value || {
+            (($? > 128 && ++timeouts)) && continue
+            break
+        }
+        timeouts=0
         case $what in
+            alive) ;;
             exit) code=$value && break ;;
             stop) break ;;
             *) resident_copy "$what" "$value" || break ;;
@@ -121,7 +133,8 @@ resident_exchange() {
     if [ -z "$code" ]; then
         kill "${copies[@]}" 2>/dev/null
         [ -z "$signal" ] || exit $((128 + signal))
-        fail "the resident process ended during this command, which may or may not have taken effect."
+        ((timeouts < 2)) || { how="stopped answering" && rm -f "$address"; }
+        fail "the resident process $how during this command, which may or may not have taken effect."
     fi
     [ -z "${copies[0]:-}" ] || kill "${copies[0]}" 2>/dev/null
     for descriptor in "${!copies[@]}"; do
@@ -133,7 +146,7 @@ resident_exchange() {
 
 # Exits as the command does, or returns for Java to start: resident_call WORD...
 resident_call() {
-    local folder=/tmp/stoker-resident-$EUID identity control port others
+    local folder=/tmp/stoker-resident-$EUID identity address control port others
     [ -O "${XDG_RUNTIME_DIR:-}" ] && folder=$XDG_RUNTIME_DIR/stoker-resident
     resident_serves "$@" && resident_identity || return
     [ -d "$folder" ] || mkdir -m 700 "$folder" 2>/dev/null

@@ -8,6 +8,7 @@ import re
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Iterable
 from functools import partial
@@ -15,7 +16,7 @@ from pathlib import Path
 from statistics import median
 from typing import NamedTuple
 
-from systems import CONTROLLER_USER, SLEEP, SLOTS, USER, Nomad, Slurm, Stoker, System, until
+from systems import CONTROLLER_USER, SLEEP, SLOTS, USER, Nomad, Slurm, Stoker, System, install, until
 
 TEST_HOST = Path(__file__).resolve().parents[2] / "tests/system/test-host"
 SYSTEMS = {"stoker": "Stoker", "older": "older Stoker", "slurm": "tuned Slurm", "nomad": "Nomad"}
@@ -180,8 +181,8 @@ def measure(options: argparse.Namespace) -> Column:
     work = Path(os.environ["TEST_HOST"])
     prepare_host(work)
     start: dict[str, Callable[[], System]] = {
-        "stoker": lambda: Stoker(work, os.environ["STOKER_ARCHIVE"]),
-        "older": lambda: Stoker(work, options.older),
+        "stoker": lambda: Stoker(work, options.installed / "stoker"),
+        "older": lambda: Stoker(work, options.installed / "older"),
         "slurm": lambda: Slurm(work),
         "nomad": lambda: Nomad(work),
     }
@@ -198,15 +199,19 @@ def measure(options: argparse.Namespace) -> Column:
     return Column(values, measurement.extrapolated, [measurement.system.version, *measurement.notes])
 
 
-def print_table(columns: dict[str, Column], options: argparse.Namespace) -> None:
+def print_table(runs: list[dict[str, Column]], options: argparse.Namespace) -> None:
+    """A ratio is the median of the runs' ratios, because the machine's speed varies between them."""
+
     def cell(row: str, name: str, peer: str = "") -> str:
-        value, divisor = columns[name].values[row], columns[peer].values[row] if peer else 1
-        if value is None or divisor is None:
+        pairs = [(run[name].values[row], run[peer].values[row] if peer else 1) for run in runs]
+        values = [value / divisor for value, divisor in pairs if value is not None and divisor is not None]
+        if not values:
             return ""
-        value /= divisor
-        mark = "~" if any(row in columns[one].extrapolated for one in (name, peer or name)) else ""
+        value = median(values)
+        mark = "~" if any(row in run[one].extrapolated for run in runs for one in (name, peer or name)) else ""
         return f"{mark}{value:,.{2 if value < 10 else 1 if value < 100 else 0}f}"
 
+    columns = runs[-1]
     peers = [name for name in columns if name != "stoker" and "stoker" in columns]
     heads = [SYSTEMS[name] for name in columns] + [f"Stoker / {SYSTEMS[peer]}" for peer in peers]
     table = [["work", *heads], ["---", *["---:"] * len(heads)]]
@@ -215,6 +220,30 @@ def print_table(columns: dict[str, Column], options: argparse.Namespace) -> None
         table.append([ROWS[row].format(**options.sizes._asdict()), *cells])
     print(*(f"| {' | '.join(line)} |" for line in table), "", sep="\n")
     print(*(f"- {SYSTEMS[name]}: {'; '.join(column.notes)}" for name, column in columns.items()), sep="\n")
+
+
+def compare(options: argparse.Namespace, installed: Path) -> None:
+    os.umask(0o022)
+    installed.chmod(0o755)
+    names = options.systems + (["older"] if options.older else [])
+    for name, archive in {"stoker": os.environ.get("STOKER_ARCHIVE", ""), "older": options.older}.items():
+        if name in names:
+            install(archive, installed / name)
+
+    def on_host(name: str) -> Column:
+        print(f"measuring {SYSTEMS[name]}", file=sys.stderr)
+        inside = ["--inside", name, "--installed", str(installed)]
+        command = [str(TEST_HOST), sys.executable, "-B", __file__, *sys.argv[1:], *inside]
+        return Column(*json.loads(subprocess.check_output(command, stdin=subprocess.DEVNULL)))
+
+    runs: list[dict[str, Column]] = []
+    for number in range(1, options.runs + 1):
+        runs.append({name: on_host(name) for name in names})
+        if options.runs > 1:
+            print(f"Run {number}:\n")
+            print_table(runs[-1:], options)
+            print("\nMedians:\n" if number == options.runs else "", flush=True)
+    print_table(runs, options)
 
 
 def subset(known: Iterable[str], text: str) -> list[str]:
@@ -231,6 +260,8 @@ def main() -> None:
     add("--systems", type=partial(subset, usual), default=usual, help="some of " + ",".join(usual))
     add("--rows", type=partial(subset, ROWS), default=list(ROWS), help="some of " + ",".join(ROWS))
     add("--older", metavar="ARCHIVE", help="also measures this archive of Stoker")
+    add("--runs", type=int, choices=range(1, 10), default=1, metavar="N", help="also prints the medians of N runs")
+    add("--installed", type=Path, help=argparse.SUPPRESS)
     add("--print-systems", action="store_true", help=argparse.SUPPRESS)
     add("--inside", help=argparse.SUPPRESS)
     options = parser.parse_args()
@@ -239,12 +270,8 @@ def main() -> None:
     elif options.inside:
         print(json.dumps(measure(options)))
     else:
-        columns = {}
-        for name in options.systems + (["older"] if options.older else []):
-            print(f"measuring {SYSTEMS[name]}", file=sys.stderr)
-            command = [str(TEST_HOST), sys.executable, "-B", __file__, *sys.argv[1:], "--inside", name]
-            columns[name] = Column(*json.loads(subprocess.check_output(command, stdin=subprocess.DEVNULL)))
-        print_table(columns, options)
+        with tempfile.TemporaryDirectory(prefix="stoker-everyday-") as folder:
+            compare(options, Path(folder))
 
 
 if __name__ == "__main__":

@@ -87,17 +87,19 @@ def request(url: str, body: object = None, token: str = "") -> Any:
         return json.load(reply)
 
 
+def install(archive: str, folder: Path) -> None:
+    folder.mkdir()
+    subprocess.run(["tar", "-xf", archive, "-C", folder, "--strip-components=1"], check=True)
+    if os.environ.get("STOKER_TRAIN") != "no":
+        subprocess.run([folder / "bin/stoker", "optimize"], check=True, stdout=subprocess.DEVNULL)
+
+
 class Stoker(System):
     """A slot is a virtual GPU, because a node offers no more cores than it has."""
 
-    def __init__(self, work: Path, archive: str) -> None:
+    def __init__(self, work: Path, installed: Path) -> None:
         super().__init__(work)
-        installed = self.folder("stoker")
-        subprocess.run(["tar", "-xf", archive, "-C", installed, "--strip-components=1"], check=True)
-        launcher = installed / "bin/stoker"
-        if os.environ.get("STOKER_TRAIN") != "no":
-            subprocess.run([launcher, "optimize"], check=True, stdout=subprocess.DEVNULL)
-        (self.folder("bin", USER) / "stoker").symlink_to(launcher)
+        (self.folder("bin", USER) / "stoker").symlink_to(f"{installed}/bin/stoker")
         self.call("stoker", "compat", "slurm", "--install", f"{work}/bin")
         self.version = self.call("stoker", "version", "--client").splitlines()[0]
         self.listing = ["stoker", "jobs"]

@@ -28,11 +28,12 @@ import java.util.stream.Stream;
 /// where the folder of traces is not at hand (`STOKER_TRACES`, else `traces`),
 /// `needs=torch` where `python3` has no PyTorch.
 ///
-/// `<!-- file NAME -->` above a fenced block writes it to that file. A page with files has a folder
-/// of its own, in which `./stoker` is the project's.
+/// Each page runs in a folder of its own, so that it writes nothing into the checkout, which other
+/// checks read meanwhile. `./stoker` is the project's, and `examples` is a copy.
+/// `<!-- file NAME -->` above a fenced block writes it to that file.
 ///
-/// A command that ends in `&`, or in `& NAME=$!`, is started and not waited for; its page has a
-/// folder of its own too, and `stoker` on its path. `export NAME=VALUE` holds for the commands that
+/// A command that ends in `&`, or in `& NAME=$!`, is started and not waited for; its page has
+/// `stoker` on its path. `export NAME=VALUE` holds for the commands that
 /// follow. `<!-- run soon -->` repeats each command until it prints what it should.
 ///
 /// Each file gets ports and a data directory of its own: `localhost:8000` in a command means its
@@ -50,9 +51,8 @@ final class RunBlocks {
     private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:80\\d\\d\\b");
     private static final long SOON_SECONDS = 60;
 
-    /// Where the traces are, and how the launcher builds.
-    private static final List<String> INHERITED =
-            List.of("STOKER_TRACES", "STOKER_MAVEN", "STOKER_TRAIN");
+    /// How the launcher builds.
+    private static final List<String> INHERITED = List.of("STOKER_MAVEN", "STOKER_TRAIN");
 
     private static final int FIRST_PORT = 10_000;
     private static final int LAST_PORT = 19_999;
@@ -68,13 +68,21 @@ final class RunBlocks {
     private final Map<String, String> environment = new LinkedHashMap<>();
     private final String address;
     private final List<Process> background = new ArrayList<>();
-    private Path workplace = Path.of("").toAbsolutePath();
+    private final Path workplace;
     private int commands;
     private int failures;
 
     private RunBlocks(Path file) throws IOException {
         this.file = file;
         this.folder = Files.createTempDirectory("stoker-docs-");
+        this.workplace = Files.createDirectory(folder.resolve("workplace"));
+        Files.writeString(
+                workplace.resolve("stoker"),
+                "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(Path.of("stoker").toAbsolutePath()));
+        workplace.resolve("stoker").toFile().setExecutable(true);
+        if (Files.isDirectory(traces())) {
+            environment.put("STOKER_TRACES", traces().toAbsolutePath().toString());
+        }
         this.address = here("127.0.0.1:8000");
         environment.put("STOKER_HTTP", address);
         environment.put("STOKER_SERVER", "http://" + address);
@@ -105,6 +113,9 @@ final class RunBlocks {
     private void runAll() throws IOException, InterruptedException {
         for (Command command : commands(Files.readAllLines(file))) {
             commands++;
+            if (command.text().contains("examples/")) {
+                copyExamples();
+            }
             System.out.printf("%s:%d: $ %s%n", file, command.line(), command.text());
             String trouble = carryOut(command);
             if (!trouble.isEmpty()) {
@@ -136,7 +147,6 @@ final class RunBlocks {
         }
         var behind = BEHIND.matcher(command.text());
         if (behind.matches()) {
-            ownFolder();
             environment.put("PATH", workplace + ":" + System.getenv("PATH"));
             environment.put("XDG_STATE_HOME", folder.resolve("state").toString());
             Path output = backgroundLog(commands);
@@ -199,18 +209,17 @@ final class RunBlocks {
         return commands;
     }
 
-    private void ownFolder() throws IOException {
-        if (!workplace.startsWith(folder)) {
-            Path stoker = workplace.resolve("stoker");
-            workplace = Files.createDirectory(folder.resolve("workplace"));
-            Files.writeString(
-                    workplace.resolve("stoker"), "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(stoker));
-            workplace.resolve("stoker").toFile().setExecutable(true);
+    private void copyExamples() throws IOException {
+        if (Files.notExists(workplace.resolve("examples"))) {
+            try (Stream<Path> examples = Files.walk(Path.of("examples"))) {
+                for (Path one : examples.toList()) {
+                    Files.copy(one, workplace.resolve(one));
+                }
+            }
         }
     }
 
     private int file(List<String> lines, int from, String name) throws IOException {
-        ownFolder();
         int end = from;
         while (end < lines.size() && !lines.get(end).startsWith("```")) {
             end++;

@@ -7,7 +7,7 @@ import os
 import posixpath
 import time
 import warnings
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -15,7 +15,7 @@ from . import _submission
 from ._archive import Receiver, unpack_tasks
 from ._curve import Curve, curve_of
 from ._errors import ApiError, JobFailed, StokerError, Unavailable
-from ._log_groups import JOINED, RankGroup
+from ._log_groups import AS_BYTES, RankGroup, add_texts
 from ._platform import local_name
 from ._result import Result, save
 from ._transport import Transport, pages, with_query
@@ -25,6 +25,7 @@ _POLL_SECONDS = 0.5
 _GROUP_SECONDS = 1
 _LOOK_SECONDS = 0.01
 _FAILURE_LINES = 10
+_MAX_SET_JOBS = 200
 
 
 def _pause(asked_at: float, max_seconds: float = math.inf) -> None:
@@ -93,9 +94,6 @@ class Job:
         """
         reply = _submission.submit(self._transport, {**changes, "from": self.id}, idempotency_key)
         return Job(self._transport, reply["metadata"])
-
-    def _task(self, row: dict[str, Any]) -> Job:
-        return Job(self._transport, {"id": row["id"], "name": self.name})
 
     def why(self) -> str:
         """Returns why the job waits, or else its status in words."""
@@ -168,10 +166,8 @@ class Job:
             yield from (line for _, line in logs_of(self._transport, self.id, rank, attempt))
             return
         if status["tasks"]:
-            for row in self.tasks():
-                if row["attempt"] >= (attempt or 1) or row["state"] in _ACTIVE:
-                    lines = self._task(row).logs(follow, rank=rank, attempt=attempt)
-                    yield from (f"[{row['name']}] {line}" for line in lines)
+            rows = [row for row in self.tasks() if row["attempt"] >= (attempt or 1) or row["state"] in _ACTIVE]
+            yield from (line for _, line in follow_all(self._transport, rows, rank, attempt))
             return
         if attempt is not None:
             yield from self._lines(attempt, rank, follow)
@@ -220,11 +216,12 @@ class Job:
         """Returns None for a group behind the job's last rank."""
         try:
             path = with_query(self._path + "/lines", group.query)
-            page: dict[str, Any] = self._transport.request("GET", path, wait=wait, headers=JOINED)
+            page: dict[str, Any] = self._transport.request("GET", path, wait=wait, headers=AS_BYTES)
         except ApiError as refused:
             if group.first_rank and refused.code == "invalid_parameter":
                 return None
             raise
+        add_texts(page, [page])
         return page
 
     def save(self, name: str, *, checkpoint: bool = False) -> Result:
@@ -280,22 +277,43 @@ class Job:
 
 
 def logs_of(
-    transport: Transport, jobs: int | str, rank: int | str | None = None, attempt: int | None = None
-) -> Iterator[tuple[int, str]]:
+    transport: Transport,
+    jobs: int | str,
+    rank: int | str | None = None,
+    attempt: int | None = None,
+    follow: bool = False,
+) -> Generator[tuple[int, str], None, int | None]:
     """Yields the lines of an array or a workflow's run, each with the id of its job or array.
 
-    Only a long log takes requests of its own.
+    Only a long log takes requests of its own. With `follow`, it returns the first job that has not ended, unread.
     """
-    query = {"jobs": jobs, "rank": rank, "attempt": attempt}
+    query = {"jobs": jobs, "rank": rank, "attempt": attempt, "ended": follow or None}
     while True:
-        reply = transport.request("GET", with_query("/api/v1/lines", query), headers=JOINED)
+        reply = transport.request("GET", with_query("/api/v1/lines", query), headers=AS_BYTES)
+        add_texts(reply, [item["page"] for item in reply["items"]])
         for item in reply["items"]:
             page, label = item["page"], f"[{item['task']}] " if item["task"] else ""
-            lines = Job(transport, {"id": page["job"], "name": ""})._lines(page["attempt"], rank, False, page)
+            lines = Job(transport, {"id": page["job"], "name": ""})._lines(page["attempt"], rank, follow, page)
             yield from ((item["job"], label + line) for line in lines)
         if not reply["cursor"]:
-            return
+            unfinished: int | None = reply.get("unfinished")
+            return unfinished
         query["cursor"] = reply["cursor"]
+
+
+def follow_all(
+    transport: Transport, rows: list[dict[str, Any]], rank: int | str | None = None, attempt: int | None = None
+) -> Iterator[tuple[int, str]]:
+    """Follows an array's tasks or a run's steps in turn, and yields as `logs_of`, which reads those that have ended."""
+    first = 0
+    while ids := [row["id"] for row in rows[first : first + _MAX_SET_JOBS]]:
+        unfinished = yield from logs_of(transport, ",".join(map(str, ids)), rank, attempt, follow=True)
+        first += len(ids) if unfinished is None else ids.index(unfinished) + 1
+        if unfinished is not None:
+            row = rows[first - 1]
+            label = f"[{row['name']}] " if "index" in row else ""
+            lines = Job(transport, row).logs(True, rank=rank, attempt=attempt)
+            yield from ((row["id"], label + line) for line in lines)
 
 
 class BestTask(Job):

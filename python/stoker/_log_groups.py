@@ -7,10 +7,17 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-JOINED = {"Stoker-Lines": "joined"}  # One item then holds many lines.
+AS_BYTES = {"Accept": "application/vnd.stoker.lines+parts, application/json"}  # One item then holds many lines.
 _RANKS = 64
 _RECONNECT_SECONDS = 20
 _MAX_LINE_CHARS = 1 << 20
+
+
+def add_texts(reply: dict[str, Any], log_pages: list[dict[str, Any]]) -> None:
+    """Puts the texts that came as bytes into the items of a reply's pages."""
+    items = [item for page in log_pages for item in page["items"]]
+    for index, part in enumerate(reply.pop("parts", ())):
+        items[index]["text"] = str(part, "utf-8", "replace")
 
 
 class RankGroup:

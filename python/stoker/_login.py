@@ -1,4 +1,4 @@
-"""Renews the OpenID Connect sign-in of `stoker login`, as the CLI's `RenewingTransport` does."""
+"""Renews the OpenID Connect sign-in of `stoker login`, as the CLI's `OidcRenewal` does."""
 
 from __future__ import annotations
 

@@ -343,6 +343,20 @@ def _body(response: http.client.HTTPResponse) -> Any:
             raise StokerError("expected a reply of at most 256 MiB, found more")
     if response.length:
         raise ConnectionError("the reply was cut off")
+    if response.getheader("Content-Type", "").endswith("+parts"):
+        head, *parts = _parts(memoryview(data))
+        return {**json.loads(bytes(head)), "parts": parts}
     if data and "json" in response.getheader("Content-Type", ""):
         return json.loads(data)
     return bytes(data) or None
+
+
+def _parts(body: memoryview) -> Iterator[memoryview]:
+    """See io.stoker.api.Parts."""
+    while True:
+        end = 4 + int.from_bytes(body[:4], "big")
+        if end > len(body):
+            raise ConnectionError("the reply was cut off")
+        yield body[4:end]
+        if not (body := body[end:]):
+            return

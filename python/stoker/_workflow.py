@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ._errors import JobFailed
-from ._job import Job, cancellation, logs_of, requeueing
+from ._job import Job, cancellation, follow_all, logs_of, requeueing
 from ._transport import Transport
 from ._waiting import poll
 
@@ -64,8 +64,7 @@ class Workflow:
     def logs(self, follow: bool = False) -> Iterator[str]:
         """Yields step after step, each line behind the step's name: "[train] ...". `follow` waits for each to end."""
         steps = {step["id"]: step for step in self.steps().values() if not step.get("service")}
-        followed = ((job, line) for job, step in steps.items() for line in Job(self._transport, step).logs(True))
-        lines = followed if follow else logs_of(self._transport, self.id)
+        lines = follow_all(self._transport, list(steps.values())) if follow else logs_of(self._transport, self.id)
         yield from (f"[{steps[job]['name']}] {line}" for job, line in lines if job in steps)
 
     def cancel(self, reason: str | None = None, *, force: bool = False) -> None:

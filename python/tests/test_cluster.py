@@ -139,6 +139,8 @@ class ClusterTest(unittest.TestCase):
             lines = list(array.logs())
         expected = [f"[{array.id}_{task}] {text}" for task in range(1, 7) for text in [*range(1, task + 1), "end"]]
         self.assertEqual((lines, requests.call_count), (expected, 2))
+        with patch.object(transport, "request", wraps=transport.request) as requests:
+            self.assertEqual((list(array.logs(follow=True)), requests.call_count), (expected, 3))
 
     def test_a_long_log_arrives_in_few_items(self) -> None:
         job = self.client.submit(run="seq 500000")
@@ -333,6 +335,7 @@ class ClusterTest(unittest.TestCase):
         expected = ["[first] all", "[first] sent", "[second] looking", "[third] end"]
         self.assertEqual(list(run.logs(follow=True))[-1], expected[-1])
         self.assertEqual((run.wait(60), list(run.logs())), ("COMPLETED", expected))
+        self.assertEqual(list(run.logs(follow=True)), expected)
         self.assertRaisesRegex(ValueError, "first, second, third", run.job, "fourth")
         self.assertRaisesRegex(stoker.StokerError, "no best task", run.job("first").best)
         self.assertRaisesRegex(stoker.StokerError, "no key `result`", run.job("first").result)

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Compares what commands, tasks, requests and simulations cost, in counts, with tests/system/budget/counts.txt.
-# `record` rewrites that file. See docs/develop/cost-budget.md.
+# `record` rewrites that file. See docs/develop/testing.md.
 # piece: all 60s shared
 # needs: python3 python3
 # needs: strace strace

@@ -4,7 +4,7 @@
 # piece: minute 240s alone minute
 # piece: nodes 240s shared nodes
 # piece: replicas 180s alone replicas
-# piece: controllers 150s alone controllers
+# piece: controllers 220s alone controllers
 # needs: python3 python3
 # needs: runc runc
 # needs: busybox busybox-static

@@ -130,6 +130,7 @@ def restore() -> None:
         machines.stop(head)
     on("head", "rm -r /var/lib/stoker/*")
     admin("head", "restore saved.backup --data-dir /var/lib/stoker")
+    admin("head", "token resume --all --data-dir /var/lib/stoker")
     start("head")
     assert "bob" in output("bob", "run", "--", "id", "-un")
     inside(CALLS)

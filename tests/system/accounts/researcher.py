@@ -67,7 +67,9 @@ def own_secrets() -> None:
     assert re.search(r"hf .* ok", run(folder, block(page, "secret set"), VALUE + "\n"))
     assert VALUE[::-1] in run(folder, "stoker submit job.yaml --follow")
     (TOP / "bob/secret.yaml").write_text(job + "retries: 0\n")
-    refused("bob has no secret hf", "bob", "submit", "secret.yaml", "--wait")
+    assert "bob has no secret hf" in output("bob", "submit", "secret.yaml", "--name", "needy")
+    until("bob's job is held", lambda: "missing secrets" in output("bob", "why", "needy"))
+    output("bob", "cancel", "needy")
     if "runs jobs with `image`" in cluster.doctor():
         boxed = "{image: small, secrets: {KEY: hf}, run: 'echo length ${#KEY}; cat $STOKER_API_CA'}"
         assert f"length {len(VALUE)}\n-----BEGIN CERT" in run(folder, "stoker submit - --follow", boxed)

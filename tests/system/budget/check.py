@@ -12,7 +12,7 @@ from pathlib import Path
 from measure import GROUPS, Unavailable, install
 
 FILE = Path("tests/system/budget/counts.txt")
-HEADER = "# The cost budget: docs/develop/cost-budget.md. `tests/system/budget.sh record` rewrites this file.\n"
+HEADER = "# The cost budget: docs/develop/testing.md. `tests/system/budget.sh record` rewrites this file.\n"
 # By a count's name, else by its unit. A live controller allocates more for an operation that takes longer.
 TOLERANCES = {
     "command.run.classes": 0.05,  # They depend on the states in which it finds its job.

@@ -19,6 +19,13 @@ ADAPTER = ENGINE + "-sql"
 seen: set[str] = set()
 
 
+def key_in(config: str) -> str:
+    name, _, value = Path(config).read_text().partition(":")
+    if name != "api-key" or not config.endswith(".yaml"):
+        raise ValueError(config)
+    return str(json.loads(value))
+
+
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(allow_abbrev=False)
     parser.add_argument("--port", type=int)
@@ -36,6 +43,7 @@ def arguments() -> argparse.Namespace:
         parser.add_argument("--model-path", dest="model")
         parser.add_argument("--max-running-requests", type=int)
         parser.add_argument("--enable-metrics", action="store_true")
+        parser.add_argument("--config", dest="api_key", type=key_in)
     else:
         parser.add_argument("--model-id", dest="model")
         parser.add_argument("--max-concurrent-requests", type=int)

@@ -98,18 +98,18 @@ def check_terminal() -> None:
     assert json.loads(output("job", job, "-o", "json"))["status"]["exitCode"] == 7
 
 
-def check_dropped_connection() -> None:
+def check_closed_terminal() -> None:
     job = running("--", "sleep", "600")
     terminal = Terminal("exec", job, "--pty", "--", "bash", "--norc")
     terminal.expect(r"[$#] ")
     pids = terminal.expect(r"pids=(\d+) (\d+)", "trap '' HUP; sleep 999 & echo pids=$$ $!\n").groups()
-    os.kill(terminal.pid, signal.SIGKILL)
+    os.kill(terminal.pid, signal.SIGHUP)
     until("the shell is gone", lambda: not any(alive(pid) for pid in pids))
     assert state(job) == "RUNNING"
     terminal = Terminal("run", "--pty")
     held = terminal.shell()
-    os.kill(terminal.pid, signal.SIGKILL)
-    until("the job ends with its connection", lambda: state(held) == "FAILED")
+    os.kill(terminal.pid, signal.SIGHUP)
+    until("the job ends with its terminal", lambda: state(held) in ("FAILED", "CANCELLED"))
     output("cancel", job)
 
 
@@ -229,7 +229,7 @@ def main() -> None:
         try:
             for check in (
                 check_terminal,
-                check_dropped_connection,
+                check_closed_terminal,
                 check_input,
                 check_slurm,
                 check_ports_and_rights,

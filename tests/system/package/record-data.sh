@@ -21,6 +21,8 @@ sed -i '/^tls:/d' .config/stoker/config.yaml
 "$here/../kubernetes/control-plane" "$work/plane" up
 kube() { kubectl --kubeconfig "$work/plane/admin.conf" "$@" >/dev/null; }
 controller_flags=(--kubeconfig "$work/plane/admin.conf" --kube-binding direct --gateway 127.0.0.1:8003)
+# The users have no accounts.
+controller_flags+=(--job-user shared)
 # The notification of a cancelled job still waits at the backup.
 controller_flags+=(--notify-command "! grep -q cancelled || sleep 25")
 as_ada() { "${environment[@]}" "STOKER_TOKEN=$(<ada.token)" "$stoker" "$@"; }
@@ -61,7 +63,7 @@ cli requeue 2
 await "job 2 to wait" prints ,PD, cli jobs -o csv
 as_ada hold 2
 cli update 2 --queue nlp --time 3h
-as_ada constrain 2 zone=a
+as_ada update 2 --node-selector zone=a
 
 echo "-- job 3: held, one worker a node; job 4: held after a node lacked its account"
 submit '{name: mpi, held: true, workers: 2, onePerNode: true, launcher: mpi, run: [hostname]}'
@@ -159,11 +161,30 @@ cli queue set robotics --quota none
   as_ada run --name reader --queue default --gpus 0 -d afterok:14 -- sh -c 'cat $STOKER_INPUT_DIR/answer'
 }
 
+echo "-- settings from a file; jobs 16 and 17: a workflow's run with a shared, named result; job 18: roles"
+cli apply - <<<'{kind: Lab, queues: {vision: {budgetPerUser: 50, budgetPerUserWindow: month}}}'
+# shellcheck disable=SC2016 # The jobs' shells expand them.
+{
+  as_ada submit - --wait <<<'{name: pipeline, queue: default, gpus: 0, labels: {project: digits}, jobs: {
+    fit: {result: model, run: "echo named-weights >$STOKER_OUTPUT_DIR/weights"},
+    check: {inputs: {model: fit}, run: "cat $STOKER_INPUT_MODEL/weights"}}}'
+  await "the named result" prints ready as_ada results
+  as_ada result share model --with queue:nlp
+  as_ada submit - --wait <<<'{name: pair, queue: default, roles: [{name: trainer, primary: true, gpus: 0, run: sleep 1},
+    {name: server, gpus: 0, ports: [http], run: sleep 600}]}'
+  echo "-- job 19: held, with a private variable, a cached setup and a named input; job 20: a search"
+  submit '{name: private, queue: default, gpus: 0, held: true, env: {WORD: private-word}, privateEnv: [WORD],
+    upload: files, setup: "true", setupKey: [note], inputs: {model: model}, run: "echo $WORD $(cat $STOKER_INPUT_MODEL/weights)"}'
+  as_ada submit - --wait <<<'{name: search, queue: default, gpus: 0, matrix: {X: [1, 2]}, search: {metric: loss, goal: min},
+    run: "stoker-notify progress --step 1 --loss $X; sleep 2"}'
+}
+
 echo "-- a backup, and a second timeline from its snapshot, with one more job"
 cli backup cluster.backup --authority
 stop controller
 mv controller first
 cli restore cluster.backup --data-dir controller
+cli token resume --all --data-dir controller
 start_controller
 later=$(submit '{name: later, queue: nlp, run: "echo after the restore; until [ -e /run/end ]; do sleep 0.1; done"}')
 await "its start" job_is "$later" "RUNNING 1"

@@ -1,4 +1,4 @@
-"""Three controllers whose disks take two seconds for each sync."""
+"""Three controllers with two faults at once, and with disks that take two seconds for each sync."""
 
 import time
 from collections.abc import Iterable
@@ -31,6 +31,59 @@ def leaders(heads: Iterable[str]) -> list[str]:
     return [head for head in heads if '"leader"' in machines.run("head", f"{call} {url(head)}/readyz").stdout]
 
 
+def await_leader(heads: Iterable[str]) -> str:
+    until("a controller leads", lambda: leaders(heads))
+    cluster.SERVER = url(leader := leaders(heads)[0])
+    return leader
+
+
+def kill(machine: str) -> None:
+    machines.daemons[machine].kill()
+    machines.daemons.pop(machine).wait()
+
+
+def start_job(node: str) -> str:
+    """The job prints a line at each start, and ends once the file `end-JOB` exists."""
+    job = faults.submit(f"echo started; until [ -e {TOP}/end-$STOKER_JOB_ID ]; do sleep 0.2; done", node)
+    faults.await_state("RUNNING", job)
+    return job
+
+
+def assert_ran_once(*jobs: str) -> None:
+    for job in jobs:
+        (TOP / f"end-{job}").touch()
+    faults.await_state("COMPLETED", *jobs)
+    for job in jobs:
+        assert len(faults.status(job)["attempts"]) == 1, faults.status(job)
+        assert cluster.output("ada", "logs", job).split() == ["started"]
+
+
+def a_leader_dies_while_a_node_is_cut_off() -> None:
+    jobs = [start_job("n1"), start_job("n2")]
+    old = await_leader(HEADS)
+    with faults.cut_off("n2"):
+        kill(old)
+        await_leader([head for head in HEADS if head != old])
+        faults.await_state("COMPLETED", faults.submit("true", "n1"))
+    faults.start_controller(old)
+    assert_ran_once(*jobs)
+
+
+def a_job_ends_while_the_leader_is_frozen_and_a_follower_is_dead() -> None:
+    ending, lasting = start_job("n1"), start_job("n2")
+    old = await_leader(HEADS)
+    dead, left = (head for head in HEADS if head != old)
+    with faults.paused(machines.daemons[old]):
+        kill(dead)
+        (TOP / f"end-{ending}").touch()
+        until("the last controller misses its majority", lambda: "No leader for" in faults.log(left))
+        faults.start_controller(dead)
+        await_leader([dead, left])
+        faults.await_state("COMPLETED", ending)
+    assert_ran_once(ending, lasting)
+    until("only one controller leads", lambda: len(leaders(HEADS)) == 1)
+
+
 def slow_disks_elect_a_leader_and_keep_the_jobs() -> None:
     job = faults.submit("sleep 999")
     faults.await_state("RUNNING", job)
@@ -51,4 +104,9 @@ def slow_disks_elect_a_leader_and_keep_the_jobs() -> None:
     assert (faults.status(job)["state"], len(faults.status(job)["attempts"])) == ("RUNNING", 1), faults.status(job)
 
 
-faults.run_checks(set_up, slow_disks_elect_a_leader_and_keep_the_jobs)
+faults.run_checks(
+    set_up,
+    a_leader_dies_while_a_node_is_cut_off,
+    a_job_ends_while_the_leader_is_frozen_and_a_follower_is_dead,
+    slow_disks_elect_a_leader_and_keep_the_jobs,
+)

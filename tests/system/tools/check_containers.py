@@ -29,8 +29,10 @@ def mpi_in_image(conda: Conda, kind: str) -> None:
         ARGS+=(--container-mounts {libraries(conda)})
         srun "${{ARGS[@]}}" --mpi={kind} sh -c 'cat /which && exec {PROGRAM}'
         srun "${{ARGS[@]}}" --mpi={kind} --container-remap-root {PROGRAM}
+        srun "${{ARGS[@]}}" -o file {PROGRAM} || cat file
     """
     text = sbatch(TWO_NODES, script, conda).ends()
+    assert "--mpi=auto" in text, text
     assert layouts(text) == ["aabb", "aabb"] and text.count("inside") == 4, text
 
 
@@ -59,8 +61,9 @@ def container_launcher_mpi() -> None:
         gpus: 2
         image: {image()}
         env: {{PYXIS_CONTAINER_MOUNTS: "{libraries(OPEN_MPI)}", PATH: "{OPEN_MPI.path}/bin:/bin"}}
-        run: cat /which && exec {PROGRAM}
+        run: cat /which && ! deepspeed && exec {PROGRAM}
     """).ends()
+    assert text.count("set launcher: batch") == 4, text
     assert text.count("inside") == 4 and len(layouts(text)[0]) == 4, text
 
 

@@ -58,15 +58,14 @@ def mpi_pmix() -> None:
 
 
 def steps(conda: Conda, kind: str) -> None:
-    """The last two steps run side by side, and name no type."""
+    """The last two steps run side by side."""
     script = f"""
         export SLURM_MPI_TYPE={kind}
         srun -n3 {PROGRAM}
         OMPI_MCA_pmix_base_async_modex=1 OMPI_MCA_pmix_base_collect_data=0 srun -m cyclic {PROGRAM}
         srun -r1 -N1 -n2 {PROGRAM}
         srun true
-        unset SLURM_MPI_TYPE
-        srun -n2 {PROGRAM} &
+        srun --mpi=auto -n2 {PROGRAM} &
         srun -n2 bash -c '{PROGRAM}'
         wait $!"""
     text = sbatch(TWO_NODES, script, conda).ends()
@@ -81,6 +80,20 @@ def mpi_steps_openmpi() -> None:
 @check(MPICH)
 def mpi_steps_mpich() -> None:
     steps(MPICH, "pmi2")
+
+
+@check(OPEN_MPI, MPICH)
+def mpi_steps_without_type() -> None:
+    """Nothing in the command shows MPI. One task, `--mpi=none` and a task's own mpirun still work."""
+    script = f"""
+        export COMMAND='{PROGRAM}'
+        srun sh -c '$COMMAND' || echo refused
+        srun -n1 {PROGRAM}
+        srun -N1 -n2 --mpi=none {PROGRAM}
+        srun -n2 sh -c '[ $SLURM_PROCID = 1 ] || mpirun -n 2 $COMMAND'"""
+    for conda in (OPEN_MPI, MPICH):
+        text = sbatch(TWO_NODES, script, conda).ends()
+        assert "refused" in text and "--mpi=auto" in text and layouts(text) == ["a", "a", "a", "ab"], text
 
 
 @check()
@@ -193,7 +206,7 @@ def mpi_settings() -> None:
         text = sbatch(TWO_NODES, f"srun printenv PMIX_VERSION; mpirun {PROGRAM}", OPEN_MPI).ends()
         assert layouts(text) == ["aabb"] and re.search(r"^5\.", text, re.MULTILINE), text
     with settings(own, "pmixLibrary: /none/libpmix.so"):
-        for option in ("--mpi=pmix", "", "-w n2 -n2"):
+        for option in ("--mpi=pmix", "--mpi=auto", "--mpi=auto -w n2 -n2"):
             text = sbatch(TWO_NODES, f"srun {option} {PROGRAM}", OPEN_MPI).ends("FAILED")
             assert "n2: found no libpmix" in text, text
         nothing_left()
@@ -201,14 +214,22 @@ def mpi_settings() -> None:
 
 @check(OPEN_MPI, MPICH)
 def mpi_job_file() -> None:
-    for conda, run in (
-        (OPEN_MPI, PROGRAM),
-        (MPICH, PROGRAM),
-        (OPEN_MPI, f"mpirun --hostfile $STOKER_HOSTFILE {PROGRAM}"),
+    for conda, launcher, run in (
+        (OPEN_MPI, "mpi", PROGRAM),
+        (MPICH, "mpi", PROGRAM),
+        (OPEN_MPI, "batch\nonePerNode: true\nranksPerWorker: 2", f"mpirun --hostfile $STOKER_HOSTFILE {PROGRAM}"),
     ):
         path = f"env: {{PATH: '{conda.path}/bin:/usr/bin:/bin'}}"
-        text = submit(f"launcher: mpi\nworkers: 2\ngpus: 2\n{path}\nrun: cat $STOKER_HOSTFILE; {run}").ends()
+        text = submit(f"launcher: {launcher}\nworkers: 2\ngpus: 2\n{path}\nrun: cat $STOKER_HOSTFILE; {run}").ends()
         assert layouts(text) == ["aabb"] and "n1 slots=2" in text and "n2 slots=2" in text, text
+
+
+@check(OPEN_MPI, MPICH)
+def mpi_job_file_with_mpirun() -> None:
+    for conda in (OPEN_MPI, MPICH):
+        run = f"PATH={conda.path}/bin:$PATH; mpirun -n 2 {PROGRAM}"
+        text = submit(f"launcher: mpi\nworkers: 2\ngpus: 2\nrun: {run}").ends("FAILED")
+        assert "set launcher: batch" in text and not worlds(text), text
 
 
 @check(OPEN_MPI)

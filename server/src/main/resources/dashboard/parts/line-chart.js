@@ -4,7 +4,7 @@ import { keepLoaded, points, rangeMinutes } from '../core/history.js';
 import { moment, now } from '../core/format.js';
 import { seesAll } from '../core/roles.js';
 
-const CHART_FILE = '/webjars/chart.js/4.5.1/dist/chart.umd.js';
+const CHART_FILE = '/webjars/chart.js/4.6.4/dist/chart.umd.js';
 const LEAST_WINDOW_MILLIS = 60_000;
 const REDRAW_MILLIS = 900;
 let library;

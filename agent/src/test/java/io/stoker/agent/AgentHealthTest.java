@@ -2,9 +2,13 @@ package io.stoker.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.grpc.ManagedChannel;
 import io.stoker.agent.gpu.StandIn;
 import io.stoker.agent.health.HealthConfig;
+import io.stoker.agent.health.SiteChecks;
 import io.stoker.model.Cause;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.protocol.WordsCodec;
@@ -16,11 +20,14 @@ import io.stoker.protocol.proto.NodeVerdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// A real agent with the site's commands, and with a stand-in for NVML.
 class AgentHealthTest {
@@ -59,6 +66,10 @@ class AgentHealthTest {
         controller.close();
     }
 
+    private Map<String, String> labels(int registration) throws Exception {
+        return WordsCodec.decode(controller.awaitRegistration(registration).getNode()).labels();
+    }
+
     private NodeVerdict verdict(Predicate<NodeVerdict> wanted) {
         return controller
                 .await(
@@ -75,7 +86,18 @@ class AgentHealthTest {
     }
 
     @Test
-    void aFailingCheckIsAProblemWithTheEndOfItsOutputUntilItPasses() throws Exception {
+    void aFailingCheckIsAProblemUntilItPassesAndOnlyTheAgentsLogHasItsOutput() throws Exception {
+        var said = new ConcurrentLinkedQueue<String>();
+        var appender =
+                new AppenderBase<ILoggingEvent>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        said.add(event.getFormattedMessage());
+                    }
+                };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger(SiteChecks.class);
+        log.addAppender(appender);
         start(
                 config(
                         "test -e ok || { seq 100000; echo $STOKER_NODE has no /data >&2; exit 3; }",
@@ -83,8 +105,13 @@ class AgentHealthTest {
                         "true",
                         30_000));
         assertThat(verdict(one -> !one.getProblem().isEmpty()).getProblem())
-                .startsWith("health check failed with exit code 3: ")
-                .endsWith("100000 node-1 has no /data")
+                .isEqualTo(
+                        "health check failed with exit code 3; its output is in the agent's log");
+        log.detachAppender(appender);
+        assertThat(said)
+                .filteredOn(line -> line.endsWith("100000 node-1 has no /data"))
+                .singleElement()
+                .asString()
                 .hasSizeLessThan(500);
         Files.createFile(directory.resolve("ok"));
         assertThat(verdict(NodeVerdict::getChecked).getProblem()).isEmpty();
@@ -118,7 +145,8 @@ class AgentHealthTest {
         assertThat(controller.awaitExited(7, 1, 0).getCode()).isZero();
         assertThat(Files.readAllLines(directory.resolve("order")))
                 .containsExactly("prolog 7", "job", "epilog");
-        assertThat(fault().getMessage()).isEqualTo("epilog failed with exit code 1: dirty");
+        assertThat(fault().getMessage())
+                .isEqualTo("epilog failed with exit code 1; its output is in the agent's log");
         assertThat(fault().getGpu()).isEqualTo(-1);
     }
 
@@ -134,7 +162,7 @@ class AgentHealthTest {
                                 .orElseThrow()
                                 .getFault()
                                 .getMessage())
-                .isEqualTo("prolog failed with exit code 2: no mount");
+                .isEqualTo("prolog failed with exit code 2; its output is in the agent's log");
     }
 
     @Test
@@ -174,8 +202,12 @@ class AgentHealthTest {
                         .getHeartbeat()
                         .getGpus(1);
         assertThat(TelemetryCodec.restoreUnknown(lost).getPowerWatts()).isNaN();
-        assertThat(WordsCodec.decode(controller.awaitRegistration(2).getNode()).labels())
-                .containsEntry(NodeHardware.NOT_READY, "fault:1");
+        // An agent also registers again when its controller is late.
+        int number = 2;
+        while (!labels(number).containsKey(NodeHardware.NOT_READY)) {
+            number++;
+        }
+        assertThat(labels(number)).containsEntry(NodeHardware.NOT_READY, "fault:1");
         controller.start(
                 FakeController.order(
                                 1,

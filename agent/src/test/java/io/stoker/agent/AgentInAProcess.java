@@ -1,7 +1,10 @@
 package io.stoker.agent;
 
 import io.grpc.netty.NettyChannelBuilder;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 
 /// An agent in a process of its own, so that a test can kill it.
 final class AgentInAProcess {
@@ -19,18 +22,28 @@ final class AgentInAProcess {
     }
 
     static Process launch(int port, Path directory, Path log) throws java.io.IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-XX:+UseSerialGC",
-                        "-Xmx64m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        AgentInAProcess.class.getName(),
-                        Integer.toString(port),
-                        directory.toString())
+        var command = new ArrayList<String>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        String classPath = System.getProperty("java.class.path");
+        // The launcher's start-up cache needs its own jars first; they end the argument file.
+        if (System.getProperty("stoker.test.java") instanceof String cached) {
+            command.add("@" + cached);
+            String jars = Files.readAllLines(Path.of(cached)).getLast();
+            classPath = jars.replace("\"", "") + ":" + classPath;
+        }
+        Collections.addAll(
+                command,
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-XX:+UseSerialGC",
+                "-Xmx64m",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                AgentInAProcess.class.getName(),
+                Integer.toString(port),
+                directory.toString());
+        return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

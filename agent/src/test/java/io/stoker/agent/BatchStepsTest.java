@@ -17,6 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Steps of a batch job on one node, as real processes.
 class BatchStepsTest {
@@ -54,6 +57,24 @@ class BatchStepsTest {
                         .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1));
         controller.start(
                 FakeController.order(job, 1, 0, spec, List.of("localhost"), gpus, FreePorts.next())
+                        .build());
+    }
+
+    /// Starts two ranks with `launcher: mpi`.
+    private void startRanks(String rank) {
+        JobSpec spec =
+                AgentProcessTest.script("true")
+                        .withWorkload(new Workload.Exec(List.of("bash", "-c", rank)))
+                        .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 0));
+        controller.start(
+                FakeController.order(
+                                1,
+                                1,
+                                0,
+                                MpiJob.mark(spec),
+                                List.of("localhost"),
+                                0b11,
+                                FreePorts.next())
                         .build());
     }
 
@@ -186,20 +207,7 @@ class BatchStepsTest {
                 [ $PMI_RANK = 0 ] || ask abort exitcode=7
                 sleep 1000
                 """;
-        JobSpec spec =
-                AgentProcessTest.script("true")
-                        .withWorkload(new Workload.Exec(List.of("bash", "-c", rank)))
-                        .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 0));
-        controller.start(
-                FakeController.order(
-                                1,
-                                1,
-                                0,
-                                MpiJob.mark(spec),
-                                List.of("localhost"),
-                                0b11,
-                                FreePorts.next())
-                        .build());
+        startRanks(rank);
 
         assertThat(linesAtItsEnd())
                 .contains(
@@ -207,6 +215,62 @@ class BatchStepsTest {
                         "1 read from 0 on localhost slots=2",
                         "srun: error: rank 1 on localhost aborted with code 7");
         assertThat(controller.awaitExited(1, 1, 0).getCode()).isEqualTo(7);
+    }
+
+    @Test
+    void launcherMpiStartsRanksWhateverItsCommandSays() {
+        startRanks("echo no mpirun for rank $PMI_RANK");
+
+        assertThat(linesAtItsEnd())
+                .containsExactlyInAnyOrder("no mpirun for rank 0", "no mpirun for rank 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mpirun", "mpiexec", "srun", "horovodrun", "deepspeed"})
+    void aLauncherFailsInARankOfLauncherMpi(String launcher) {
+        startRanks(launcher + " echo started");
+
+        assertThat(linesAtItsEnd())
+                .doesNotContain("started")
+                .anyMatch(line -> line.matches(".*" + launcher + ": .*set launcher: batch"));
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isNotZero();
+    }
+
+    @Test
+    void onlySeveralTasksWithoutAnMpiTypeGetVariablesThatStopMpi() {
+        start(
+                """
+                names() { srun "$@" env | grep -o '^PMI[A-Z_]*' | sort -u | xargs echo "$*:"; }
+                names -n2; names -n1; names -n2 --mpi=none
+                srun -n2 sh -c 'exit 14'
+                """);
+
+        assertThat(linesAtItsEnd())
+                .containsExactly(
+                        "-n2: PMIX_NAMESPACE PMI_PORT",
+                        "-n1:",
+                        "-n2 --mpi=none:",
+                        "srun: error: localhost: Exited with exit code 14; an MPI program needs --mpi=auto");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-o out, a b c d e, ''",
+        "-o out -e out, a b c d e, ''",
+        "-o out -e err, a c e, b d",
+        "-l -e err, '', b d",
+        "-n2 -i none -o out.%t -e err.%t, a c e, b d"
+    })
+    void aTaskThatOpensItsOutputByNameKeepsItsFile(String options, String out, String err) {
+        start(
+                """
+                mkdir 'a b'; cd 'a b'
+                srun -n1 %s sh -c 'echo a; echo b >&2; echo c >/dev/stdout; echo d >/dev/stderr; echo e'
+                for name in out err; do echo $name= $(cat $name $name.1 2>/dev/null); done
+                """
+                        .formatted(options));
+
+        assertThat(linesAtItsEnd()).contains(("out= " + out).strip(), ("err= " + err).strip());
     }
 
     @Test

@@ -12,12 +12,14 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.OutputRules;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.WorkerRequest;
+import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.proto.WorkerExited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +131,29 @@ class ContainerTest {
         try (Stream<Path> files = Files.list(directory.resolve("images/small"))) {
             assertThat(files).hasSize(2);
         }
+    }
+
+    @Test
+    void theDirectoryOfTheSubmissionWinsOverTheImagesOfThatName() throws IOException {
+        Path own = Files.createDirectory(directory.toRealPath().resolve("project"));
+        Files.createDirectories(Path.of(directory + "/images/small" + own));
+        Files.writeString(own.resolve("code"), "mine\n");
+        Files.writeString(directory.resolve("images/small/bin/code"), "the image's\n");
+        var submitted = new TreeMap<>(Map.of(JobFiles.RELATIVE_WORKDIR, "."));
+        JobSpec job = inside("cat code; echo made > model");
+
+        controller.start(1, 1, 0, job.withWorkingDirectory(own.toString()).withLabels(submitted));
+        controller.start(2, 2, 0, job.withWorkingDirectory("/bin"));
+        controller.start(
+                3, 3, 0, inside("cat which").withWorkingDirectory("/").withLabels(submitted));
+        controller.awaitExited(1, 1, 0);
+        controller.awaitExited(2, 2, 0);
+        controller.awaitExited(3, 3, 0);
+
+        assertThat(controller.log(1, 1, 0)).isEqualTo("mine\n");
+        assertThat(own.resolve("model")).hasContent("made");
+        assertThat(controller.log(2, 2, 0)).isEqualTo("the image's\n");
+        assertThat(controller.log(3, 3, 0)).isEqualTo("the small image\n");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.stoker.model.Workload;
 import io.stoker.model.access.IssuerUser;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.files.JobFiles;
+import io.stoker.model.route.EngineKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +135,29 @@ class JobUserTest {
         assertThat(top).isDirectoryNotContaining("glob:**/loaded*");
         assertThat(log).contains("<" + odd + ">").doesNotContain("ran as");
         assertThat(log).containsOnlyOnce("ODD=");
+    }
+
+    @Test
+    void mayOpenItsOutputAgain() throws Exception {
+        String text = "echo a; echo b > /dev/stderr; echo c > /dev/stdout";
+
+        assertThat(run(script(text))).isEqualTo("a\nb\nc\n");
+        assertThat(run(inside("small", text))).isEqualTo("a\nb\nc\n");
+    }
+
+    @Test
+    void sglangGetsItsKeyInAFileAndNotAmongItsArguments() throws Exception {
+        asRoot(
+                """
+                echo 'echo "$1 $2 $3 $#"; stat -c %U:%a "$4"; cat "$4"' > own/sglang; chmod 755 own/sglang
+                """);
+        String engine = top + "/own/sglang";
+
+        for (JobSpec spec :
+                List.of(script(engine + " serve m"), AgentProcessTest.exec(engine, "serve", "m"))) {
+            assertThat(run(EngineKey.give(spec, "1234")))
+                    .isEqualTo("serve m --config 4\nnobody:600\napi-key: \"1234\"\n");
+        }
     }
 
     @Test

@@ -226,7 +226,7 @@ class MachineScenariosTest extends OnMachines {
     void theSitesCommandRunsOnceForEachDrain() throws Exception {
         Path calls = directory.resolve("calls");
         resetCommand =
-                "echo $STOKER_GPU_UUIDS >>%1$s; test $(wc -l <%1$s) = 2 || exit 7; "
+                "echo $STOKER_GPU_UUIDS >>%1$s; test $(wc -l <%1$s) = 2 || { echo private; exit 7; }; "
                                 .formatted(calls)
                         + machine.driver().resetCommand();
         long faultAt = start("recovery 1 0 1", "event 4 8 119").now.get();
@@ -234,7 +234,8 @@ class MachineScenariosTest extends OnMachines {
         assertThat(calls).doesNotExist();
         node.drained = true;
         assertThat(node.after(40).problem()).isEmpty();
-        assertThat(node.findings()).contains("-1 gpuReset failed with exit code 7");
+        assertThat(node.findings())
+                .contains("-1 gpuReset failed with exit code 7; its output is in the agent's log");
         assertThat(node.resetSince(4, faultAt)).isFalse();
         node.drained = false;
         node.after(1).drained = true;

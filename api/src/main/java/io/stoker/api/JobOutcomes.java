@@ -13,5 +13,6 @@ public record JobOutcomes(String apiVersion, String kind, List<JobOutcome> items
             @Doc("null for an unknown job, as are `name` and `state`") @Nullable Long id,
             @Nullable String name,
             @Doc("after the change") @Nullable String state,
-            @Doc("why this job was not changed") @Omitted @Nullable ProblemDetails problem) {}
+            @Doc("why this job was not changed") @Omitted @Nullable ProblemDetails problem,
+            @Doc("of a requeue: what it leaves behind") @Omitted @Nullable List<String> warnings) {}
 }

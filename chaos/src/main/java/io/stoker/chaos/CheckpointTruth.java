@@ -45,9 +45,14 @@ final class CheckpointTruth {
         interrupted.add(key);
     }
 
-    /// A worker that has left its gang does not count: the others have finished the work.
+    /// A worker that has left its gang does not count: the others have finished the work. Nor does
+    /// an exit that was decided before the upgrade, when code 0 always meant success.
     void requireNoSuccessWhenInterrupted(List<Effect.Publish> events, ClusterState state) {
         for (Effect.Publish published : events) {
+            if (published.event() instanceof Event.WorkerExited exit
+                    && !state.has(ClusterFeature.INTERRUPTED_EXITS)) {
+                interrupted.remove(new WorkerKey(exit.jobId(), exit.epoch(), exit.rank()));
+            }
             if (published.event() instanceof Event.AttemptEnded end
                     && end.cause() == Cause.SUCCESS
                     && state.has(ClusterFeature.INTERRUPTED_EXITS)
@@ -58,7 +63,7 @@ final class CheckpointTruth {
                                 .noneMatch(one ->
                                         interrupted.contains(
                                                 new WorkerKey(job.id(), end.epoch(), one.rank()))),
-                        "checkpoints: job %d is complete, but a drain has interrupted its epoch %d",
+                        "checkpoints: job %d is complete, but a request to save has interrupted its epoch %d",
                         job.id(),
                         end.epoch());
             }

@@ -243,7 +243,7 @@ final class Machine {
     }
 
     private void exitsAfterSave(Work work, SaveReason why) {
-        if (why == SaveReason.DRAIN
+        if ((why == SaveReason.DRAIN || why == SaveReason.REQUEST)
                 && live.get(work.key()) == work
                 && !blocked.contains(work.key())) {
             watcher.interrupted(work.key());

@@ -29,6 +29,13 @@ class WorldTest {
         assertThat(World.run(Trial.of(1793537740)).violation()).isEmpty();
     }
 
+    /// A rank exits in answer to a drain at level 17, where that is a success, and the others end
+    /// at level 18.
+    @Test
+    void anExitKeepsTheMeaningOfTheLevelAtWhichItWasReported() {
+        assertThat(World.run(Trial.of(687)).violation()).isEmpty();
+    }
+
     @Large
     @Test
     void furtherSeedsHaveNoViolation() {

@@ -5,7 +5,9 @@ import io.stoker.client.wire.ServerClient;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.json.JsonWriter;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// One URL of the API.
 record Endpoint(ServerClient server, String path) {
@@ -42,8 +44,12 @@ record Endpoint(ServerClient server, String path) {
         return Items.of(server.list(path, max).whole(), type);
     }
 
-    <T> void pages(Class<T> type, int max, Consumer<Items<T>> each) {
-        server.pages(path, max, page -> each.accept(Items.of(page, type)));
+    <T> void pages(
+            Class<T> type,
+            int max,
+            Map<String, String> headers,
+            BiConsumer<Items<T>, List<byte[]>> each) {
+        server.pages(path, max, headers, (page, csv) -> each.accept(Items.of(page, type), csv));
     }
 
     <T> Reply<T> send(String method, Object body, Class<T> type) {

@@ -2,11 +2,17 @@ package io.stoker.client;
 
 import io.stoker.api.CancelJobsRequest;
 import io.stoker.api.CancelRequest;
+import io.stoker.api.DependenciesJobsRequest;
 import io.stoker.api.JobOutcomes;
 import io.stoker.api.JobOutcomes.JobOutcome;
 import io.stoker.api.JobsRequest;
+import io.stoker.api.NodeSelectorJobsRequest;
+import io.stoker.api.Parts;
 import io.stoker.api.ReasonRequest;
+import io.stoker.api.RequeueJobsRequest;
 import io.stoker.api.RequeueRequest;
+import io.stoker.api.ScaleJobsRequest;
+import io.stoker.api.UpdateJobsRequest;
 import io.stoker.api.WaitHeaders;
 import io.stoker.api.array.TaskSummary;
 import io.stoker.api.cluster.ClusterEvent;
@@ -35,8 +41,10 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.edge.Frames;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -44,10 +52,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Jobs, each named by its id, or by a name such as `12_7` for a task of an array.
 public final class Jobs extends Resources<Job> {
+    /// How many jobs [#getAll] takes.
+    public static final int MAX_READ_JOBS = 200;
+
     private static final long MONITOR_MILLIS = 500;
 
-    Jobs(Endpoint collection) {
+    private final Endpoint set;
+    private final Endpoint ends;
+
+    Jobs(Endpoint collection, Endpoint set, Endpoint ends) {
         super(collection, Job.class);
+        this.set = set;
+        this.ends = ends;
     }
 
     /// Submits a job file.
@@ -110,6 +126,82 @@ public final class Jobs extends Resources<Job> {
     /// Releases many jobs, in the way of [#cancelAll].
     public List<JobOutcome> releaseAll(List<String> ids) {
         return changeAll("release", ids, JobsRequest::new);
+    }
+
+    /// Requeues many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> requeueAll(List<String> ids, RequeueRequest how) {
+        return changeAll(
+                "requeue",
+                ids,
+                some ->
+                        new RequeueJobsRequest(
+                                some, how.reason(), how.resume(), how.restart(), how.ifRunning()));
+    }
+
+    /// Updates many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> updateAll(List<String> ids, JobUpdate update) {
+        return changeAll(
+                "update",
+                ids,
+                some ->
+                        new UpdateJobsRequest(
+                                some, update.time(), update.priority(), update.queue()));
+    }
+
+    /// Does [#scale] to many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> scaleAll(List<String> ids, int workers) {
+        return changeAll("scale", ids, some -> new ScaleJobsRequest(some, workers));
+    }
+
+    /// Does [#depend] to many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> dependAll(List<String> ids, String dependencies) {
+        return changeAll(
+                "dependencies", ids, some -> new DependenciesJobsRequest(some, dependencies));
+    }
+
+    /// Does [#constrain] to many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> constrainAll(List<String> ids, @Nullable String role, String selector) {
+        return changeAll(
+                "node-selector", ids, some -> new NodeSelectorJobsRequest(some, selector, role));
+    }
+
+    /// Does [#acceptPartial] to many jobs, in the way of [#cancelAll].
+    public List<JobOutcome> acceptPartialAll(List<String> ids) {
+        return changeAll("accept-partial", ids, JobsRequest::new);
+    }
+
+    /// Does [#deleteOutputs] to many jobs, in the way of [#cancelAll]. Those for which a request
+    /// had no time are sent again.
+    public List<JobOutcome> deleteOutputsAll(List<String> ids) {
+        Map<String, JobOutcome> outcomes = new HashMap<>();
+        List<String> open = ids;
+        int sent;
+        do {
+            sent = open.size();
+            List<JobOutcome> got = changeAll("delete-outputs", open, JobsRequest::new);
+            got.forEach(one -> outcomes.put(one.job(), one));
+            open =
+                    got.stream()
+                            .filter(one ->
+                                    one.problem() != null
+                                            && one.problem().code().equals("not_ready"))
+                            .map(JobOutcome::job)
+                            .toList();
+        } while (open.size() < sent);
+        return ids.stream().map(outcomes::get).toList();
+    }
+
+    /// {@return those of these jobs that are known, each as [#get] has it}
+    public Items<Job> getAll(List<String> ids) {
+        return set.with(Query.NONE.with("jobs", String.join(",", ids))).page(Job.class);
+    }
+
+    /// Does as [#pages], but the controller writes each page as a header and rows of CSV, in UTF-8
+    /// and without line ends. A list in the scheduler's order has items instead.
+    public void csvPages(Query filters, int max, BiConsumer<Items<Job>, List<byte[]>> each) {
+        collection()
+                .with(filters)
+                .pages(Job.class, max, Map.of("Accept", Parts.CSV + ", application/json"), each);
     }
 
     private List<JobOutcome> changeAll(
@@ -198,6 +290,14 @@ public final class Jobs extends Resources<Job> {
     /// earlier after at most `millis`, and at once from a controller that cannot wait.
     public Reply<Job> await(String id, String goal, long millis) {
         return collection().at(id).await(Job.class, goal, millis);
+    }
+
+    /// Waits in the same way for the first of at most [#MAX_READ_JOBS] jobs.
+    ///
+    /// @return the jobs up to the first that has not ended
+    public Items<Job> awaitAll(List<String> ids, String goal, long millis) {
+        String path = ends.with(Query.NONE.with("jobs", String.join(",", ids))).path();
+        return Items.of(ends.server().await(path, goal, millis).body(), Job.class);
     }
 
     public Items<ClusterEvent> events(String id, Query query) {

@@ -130,6 +130,9 @@ public final class RecordJson {
     }
 
     private static @Nullable Object value(Json json, Type type, boolean request) {
+        if (type == String.class) {
+            return json.absent() ? null : json.text();
+        }
         if (type instanceof ParameterizedType generic) {
             if (request && json.absent()) {
                 return null;
@@ -150,7 +153,9 @@ public final class RecordJson {
 
     private static Object collection(Json json, boolean list, Type element, boolean request) {
         if (list) {
-            return json.items().stream().map(item -> value(item, element, request)).toList();
+            return json.items().isEmpty()
+                    ? List.of()
+                    : json.items().stream().map(item -> value(item, element, request)).toList();
         }
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
         json.fields().forEach((key, each) -> map.put(key, value(each, element, request)));
@@ -159,7 +164,6 @@ public final class RecordJson {
 
     private static Object scalar(Json json, Class<?> type) {
         return switch (type.getName()) {
-            case "java.lang.String" -> json.text();
             case "boolean", "java.lang.Boolean" -> json.truth();
             case "int", "java.lang.Integer" -> (int) json.whole();
             case "long", "java.lang.Long" -> json.whole();

@@ -20,7 +20,7 @@ public class Resources<T> {
 
     /// Hands over the same list page by page, in constant memory.
     public final void pages(Query filters, int max, Consumer<Items<T>> each) {
-        collection.with(filters).pages(type, max, each);
+        collection.with(filters).pages(type, max, Map.of(), (page, _) -> each.accept(page));
     }
 
     /// {@return the one with this name or id}

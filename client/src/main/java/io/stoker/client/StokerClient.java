@@ -55,12 +55,12 @@ public record StokerClient(ServerClient connection) {
     }
 
     public Jobs jobs() {
-        return new Jobs(api("jobs"));
+        return new Jobs(api("jobs"), api("job-set"), api("job-ends"));
     }
 
-    /// @param joined whether an item may hold several lines, which costs far less
-    public Logs logs(boolean joined) {
-        return new Logs(api("jobs"), api("lines"), joined);
+    /// @param asBytes whether texts come as bytes, several lines in an item, which costs far less
+    public Logs logs(boolean asBytes) {
+        return new Logs(api("jobs"), api("lines"), asBytes);
     }
 
     /// {@return a tunnel that receives a folder for jobs of this user}

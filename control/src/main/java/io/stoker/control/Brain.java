@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// One replica of the control plane as a step function: an input and its time in, effects out.
@@ -77,6 +78,7 @@ public final class Brain {
     private final FailingNodeLoop failing = new FailingNodeLoop();
     private final IdleLoop idle = new IdleLoop();
     private final PoolLoop pools = new PoolLoop();
+    private final DecommissionLoop decommissions = new DecommissionLoop();
     private final ReplacementLoop replacements = new ReplacementLoop();
     private final HealthLoop health = new HealthLoop(replacements.moves());
 
@@ -120,7 +122,7 @@ public final class Brain {
                         scheduling,
                         sizes,
                         pools,
-                        new DecommissionLoop(),
+                        decommissions,
                         health);
     }
 
@@ -147,6 +149,11 @@ public final class Brain {
     /// Lets the host end scheduling cycles early. A saved simulation does not keep it.
     public void pauseCyclesBy(CyclePause pause) {
         scheduling.pauseCyclesBy(pause);
+    }
+
+    /// Lets the host keep an empty, decommissioned node until it has saved that node's logs.
+    public void awaitLogs(IntPredicate saved) {
+        decommissions.awaitLogs(saved);
     }
 
     /// {@return whether this replica leads}

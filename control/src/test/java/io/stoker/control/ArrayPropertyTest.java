@@ -25,6 +25,7 @@ import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /// An array behaves as that many jobs of one wish, submitted one after the other: two clusters live
 /// the same random life, one with arrays, one with an own job for each task. Every placement, in
@@ -50,6 +51,12 @@ class ArrayPropertyTest {
             assertThat(arrays.history()).isNotEmpty();
         }
         assertThat(arrays.states()).isEqualTo(expanded.states());
+    }
+
+    /// A second cycle would move the place that backfilling keeps, and start one more task.
+    @Test
+    void theStartOfATaskCallsForNoFurtherCycle() {
+        behavesAsSeparateJobs(1_024_077_279);
     }
 
     /// One of the two clusters. Jobs are named by their place in the submission, so that what

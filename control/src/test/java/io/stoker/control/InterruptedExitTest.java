@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.RetryRules;
 import io.stoker.model.StopRules;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.WorkerRequest;
@@ -30,6 +33,10 @@ class InterruptedExitTest {
                     .withWorkload(new Workload.Exec(List.of("train")))
                     .withWorker(WorkerRequest.gpus(0))
                     .withStop(new StopRules("USR1", GRACE_MILLIS));
+    private static final JobSpec LIMITED =
+            TRAINING.withStop(new StopRules("USR1", GRACE_MILLIS, 30_000))
+                    .withTime(TimeRules.NONE.withLimitMillis(60_000))
+                    .withRetries(new RetryRules(1, 0, 0));
 
     private final Theatre t = new Theatre();
     private final int node = t.joinReal("n1", 4, 0);
@@ -94,8 +101,8 @@ class InterruptedExitTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"MAINTENANCE", "PRECAUTION"})
-    void soDoesOneThatAnswersStokersOtherRequestsAndReportsNothing(SaveReason why) {
+    @EnumSource(names = {"MAINTENANCE", "PRECAUTION", "REQUEST"})
+    void soDoesOneThatAnswersOtherRequestsAndReportsNothing(SaveReason why) {
         start(TRAINING);
         ask(why);
         t.pass(GRACE_MILLIS);
@@ -106,10 +113,51 @@ class InterruptedExitTest {
 
     @ParameterizedTest
     @EnumSource(names = {"REQUEST", "TIME_LIMIT"})
-    void anAnswerToWhatTheUserAskedForCompletesTheJobEvenAfterADrain(SaveReason why) {
-        startAndDrain(TRAINING);
-        save(0);
+    void aJobThatSavesAndTrainsOnCompletes(SaveReason why) {
+        start(TRAINING);
         ask(why);
+        save(0);
+        t.pass(4_000);
+
+        assertThat(afterSuccess(0, t.now)).isEqualTo(JobState.COMPLETED);
+    }
+
+    @Test
+    void anAnswerBeforeTheTimeLimitUsesARetrySoThatTheJobEnds() {
+        start(LIMITED);
+        t.pass(30_000);
+        save(0);
+        assertThat(afterSuccess()).isEqualTo(JobState.SCHEDULED);
+        assertThat(t.job(id).retries()).isOne();
+
+        t.startAll(id);
+        assertThat(t.ordersOf(Order.StartWorker.class).getLast().recovery().step()).isEqualTo(45);
+        t.pass(31_000);
+
+        assertThat(afterSuccess()).isEqualTo(JobState.FAILED);
+        assertThat(t.job(id).cause()).contains(Cause.TIMEOUT);
+    }
+
+    @Test
+    void anAnswerToTheNodesOwnWarningCountsToo() {
+        start(LIMITED);
+        t.now += 40_000; // No controller is awake to ask.
+
+        assertThat(afterSuccess(10_000, 0)).isEqualTo(JobState.SCHEDULED);
+    }
+
+    @Test
+    void aJobThatEndsBeforeTheWarningCompletes() {
+        start(LIMITED);
+        t.pass(28_000);
+
+        assertThat(afterSuccess()).isEqualTo(JobState.COMPLETED);
+    }
+
+    @Test
+    void aBatchScriptEndsByItsExitCodeAfterTheWarningAsUnderSlurm() {
+        start(LIMITED.withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1, "")));
+        t.pass(30_000);
         save(0);
 
         assertThat(afterSuccess()).isEqualTo(JobState.COMPLETED);
@@ -121,6 +169,20 @@ class InterruptedExitTest {
         t.pass(600_000);
         save(0);
         t.pass(GRACE_MILLIS);
+
+        assertThat(afterSuccess()).isEqualTo(JobState.PENDING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStepOfTheClockDoesNotEndTheTimeForAnAnswer(boolean saved) {
+        startAndDrain(TRAINING);
+        if (saved) {
+            save(0);
+        }
+        long toAt = t.now + 3_600_000;
+        t.ask(new Command.StepClock(t.now, toAt));
+        t.now = toAt;
 
         assertThat(afterSuccess()).isEqualTo(JobState.PENDING);
     }

@@ -9,6 +9,7 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Command;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.interactive.Notification;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.worker.Order;
@@ -38,7 +39,10 @@ class JobAdmissionTest {
     void aJobThatWasQueuedEarlierStaysOffANewKubernetesNode() {
         long id = t.submit(JobSpec.named("no-image"));
 
-        t.join(Capability.withPods(NodeSpec.simulated("k", 1, "H100").withRealm(Realm.REAL)));
+        t.join(
+                Capability.withPods(
+                        NodeSpec.simulated("k", 1, "H100").withRealm(Realm.REAL),
+                        FeatureLevel.NEWEST));
         t.pass(1_000);
         assertThat(t.stateOf(id)).isEqualTo(JobState.PENDING);
 

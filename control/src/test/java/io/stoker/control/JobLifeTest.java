@@ -332,6 +332,23 @@ class JobLifeTest {
     }
 
     @Test
+    void namesBothPoliciesOfAConflictAndTheWaysOut() {
+        var fifo = theatre.state().policy().withOrder("fifo");
+
+        Rejection conflict =
+                theatre.refusal(
+                        new Command.SetPolicy(theatre.now, fifo.withPreemption("priority"), "ana"));
+
+        assertThat(conflict.message())
+                .startsWith("preemption: priority does not work with order=fifo; ")
+                .contains("tier, order or off", "multifactor");
+        for (String preemption : List.of("tier", "order", "off")) {
+            theatre.ask(new Command.SetPolicy(theatre.now, fifo.withPreemption(preemption), "ana"));
+            assertThat(theatre.state().policy().preemption()).isEqualTo(preemption);
+        }
+    }
+
+    @Test
     void keepsTheQueueInOrderAcrossAPolicyChange() {
         theatre.submit(JobSpec.named("low").withPriority(100));
         theatre.submit(JobSpec.named("high").withPriority(900));

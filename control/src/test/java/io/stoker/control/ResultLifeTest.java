@@ -161,6 +161,31 @@ class ResultLifeTest {
     }
 
     @Test
+    void anotherUsersJobGivesOnlyTheOrder() {
+        long theirs = t.submit(PROGRAM.withUser("bo"));
+        long own = t.submit(PROGRAM.withUser("ada"));
+        var both =
+                new DependencyRules(
+                        false,
+                        List.of(
+                                new Condition(Kind.AFTEROK, theirs, 0),
+                                new Condition(Kind.AFTEROK, own, 0)));
+        long mixed =
+                t.submit(
+                        PROGRAM.withUser("ada")
+                                .withDependencies(both)
+                                .withInputs(List.of(theirs, own)));
+        long ordered = t.submit(after(Kind.AFTEROK, theirs).withUser("ada"));
+        long changed = t.submit(after(Kind.AFTEROK, own).withUser("ada"));
+        t.ask(new Command.SetDependencies(t.now, changed, both, "ada"));
+
+        assertThat(t.job(ordered).spec().dependencies().endedJobs()).containsExactly(theirs);
+        assertThat(t.job(ordered).spec().inputs()).isEmpty();
+        assertThat(t.job(mixed).spec().inputs()).containsExactly(own);
+        assertThat(t.job(changed).spec().inputs()).containsExactly(own);
+    }
+
+    @Test
     void aReaderOfASuccessNeverGetsALaterFailedRun() {
         long job = t.submit(PROGRAM.withRetries(RetryRules.NONE));
         end(job, WorkerExit.SUCCESS, true);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class RolloutStepTest {
     private final ServiceStage stage = new ServiceStage().node("a", "r", 4);
     private long train;
+    private int minReplicas = 1;
 
     private static ServiceSpec chat(String user, int canaryPercent) {
         ServiceSpec spec = ServiceStage.chat("serve", 1);
@@ -39,7 +40,8 @@ class RolloutStepTest {
 
     private void submit(int canaryPercent) {
         Theatre t = stage.theatre;
-        ServiceSpec service = chat("ada", canaryPercent);
+        ServiceSpec fixed = chat("ada", canaryPercent);
+        ServiceSpec service = fixed.withScaling(fixed.scaling().withBounds(minReplicas, 1));
         JobSpec replica =
                 InputRulesBuilder.builder(InputRules.DEFAULT)
                         .keyed(List.of(new InputRules.Keyed("model", 0)))
@@ -130,6 +132,36 @@ class RolloutStepTest {
         stage.settle();
         assertThat(outcome()).isEqualTo(WorkflowRun.Outcome.COMPLETED);
         assertThat(served()).containsExactly("ada/chat-model:2");
+    }
+
+    @Test
+    void aServiceThatHasScaledToZeroRunsOneReplicaUntilTheStepEnds() {
+        minReplicas = 0;
+        deploy(0);
+        assertThat(outcome()).isEqualTo(WorkflowRun.Outcome.OPEN);
+        stage.settle();
+        assertThat(outcome()).isEqualTo(WorkflowRun.Outcome.COMPLETED);
+        assertThat(stage.service().status().stable()).isOne();
+        assertThat(served()).isEmpty();
+
+        deploy(0);
+        for (int second = 0; second < 30; second++) {
+            stage.in(Phase.STARTING).forEach(stage::crash);
+            stage.theatre.pass(1_000);
+        }
+        assertThat(outcome()).isEqualTo(WorkflowRun.Outcome.FAILED);
+    }
+
+    @Test
+    void cancellingTheRunStopsTheReplicaThatRanOnlyForIt() {
+        minReplicas = 0;
+        deploy(0);
+        assertThat(stage.service().status().replicas()).hasSize(1);
+        stage.theatre.ask(
+                new WorkflowCommand.CancelWorkflow(stage.theatre.now, train, "ada", "", false));
+        stage.theatre.pass(1_000);
+        assertThat(stage.service().status().replicas())
+                .allMatch(one -> one.phase() == Phase.DRAINING);
     }
 
     @Test

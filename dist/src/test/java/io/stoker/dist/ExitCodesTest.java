@@ -134,6 +134,48 @@ class ExitCodesTest {
     }
 
     @Test
+    void aJobThatRefusesOneUpdateGetsNoFurtherOne() {
+        server.on(
+                "POST /api/v1/jobs/scale",
+                """
+                {"items":[
+                  {"job":"1","problem":{"status":404,"code":"unknown_job","detail":"there is no job 1"}},
+                  {"job":"2","id":2}]}
+                """);
+        server.on("POST /api/v1/jobs/dependencies", "{\"items\":[{\"job\":\"2\",\"id\":2}]}");
+        server.on("GET /api/v1/jobs/2", Jobs.running(2));
+
+        Shell.Ran ran = shell.run("update", "1", "2", "--workers", "auto", "--dependency", "none");
+
+        assertThat(ran.out()).contains("chooses its size again", "waits for no other job");
+        assertThat(ran.code()).isEqualTo(ExitCode.NOT_FOUND);
+        assertThat(
+                        server.asked().stream()
+                                .filter(one -> one.method().equals("POST"))
+                                .map(StubServer.Asked::body))
+                .containsExactly(
+                        "{\"jobs\":[\"1\",\"2\"],\"workers\":0}",
+                        "{\"jobs\":[\"2\"],\"dependencies\":\"\"}");
+    }
+
+    @Test
+    void theOutputsThatARequestHadNoTimeForAreAskedAgainWhileOthersGo() {
+        server.on(
+                "POST /api/v1/jobs/delete-outputs",
+                """
+                {"items":[
+                  {"job":"1","id":1},
+                  {"job":"2","problem":{"status":503,"code":"not_ready","detail":"no time"}}]}
+                """);
+
+        Shell.Ran ran = shell.run("delete-outputs", "1", "2");
+
+        assertThat(ran.err()).contains("no time");
+        assertThat(server.asked().stream().map(StubServer.Asked::body))
+                .containsExactly("{\"jobs\":[\"1\",\"2\"]}", "{\"jobs\":[\"2\"]}");
+    }
+
+    @Test
     void suggestsVerbsAndOptions() {
         Shell.Ran verb = shell.run("jbos");
         Shell.Ran option = shell.run("jobs", "--queu", "x");

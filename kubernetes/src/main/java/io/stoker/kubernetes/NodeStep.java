@@ -113,7 +113,8 @@ final class NodeStep {
                                 .labels(
                                         cache.templates.labels(
                                                 node, state.nodesByName().get(spec.name())))
-                                .build()));
+                                .build(),
+                        state.featureLevel()));
     }
 
     private static Optional<LongFunction<Command>> register(NodeSpec spec, List<Worker> holders) {

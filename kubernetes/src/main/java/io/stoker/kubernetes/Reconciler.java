@@ -151,6 +151,7 @@ public final class Reconciler {
                 markNode(state, e.nodeId());
             }
             case Event.QueueEvent _, UserEvent _ -> cache.version++;
+            case Event.FeatureLevelRaised _ -> markAll();
             case Event.PolicyChanged _ -> cache.dirtyGangs.addAll(cache.gangs.values());
             default -> {}
         }

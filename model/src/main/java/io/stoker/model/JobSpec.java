@@ -147,7 +147,7 @@ public record JobSpec(
 
     public JobSpec {
         name = requireText("name", name, 128);
-        queue = requireText("queue", queue, 128);
+        queue = requireQueue(queue);
         user = requireText("user", user, 64);
         if (workers < 1 || workers > MAX_WORKERS) {
             throw new IllegalArgumentException(
@@ -299,6 +299,11 @@ public record JobSpec(
 
     public JobSpec withRealm(Realm value) {
         return value == realm ? this : toBuilder().realm(value).build();
+    }
+
+    /// {@return the name, if a job's queue may have it}
+    public static String requireQueue(String name) {
+        return requireText("queue", name, 128);
     }
 
     public JobSpec withQueue(String value) {

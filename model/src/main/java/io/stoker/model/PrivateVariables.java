@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.interactive.Notification;
 import io.stoker.model.text.Texts;
 import java.util.Collection;
 import java.util.Collections;
@@ -37,6 +38,16 @@ public record PrivateVariables(SortedMap<String, String> encrypted) {
         }
         var rest = new TreeMap<>(encrypted);
         rest.values().removeIf(String::isEmpty);
+        return new PrivateVariables(rest);
+    }
+
+    /// {@return those that workers get: all but a webhook's URL}
+    public PrivateVariables ofWorkers() {
+        if (!encrypted.containsKey(Notification.WEBHOOK)) {
+            return this;
+        }
+        var rest = new TreeMap<>(encrypted);
+        rest.remove(Notification.WEBHOOK);
         return new PrivateVariables(rest);
     }
 

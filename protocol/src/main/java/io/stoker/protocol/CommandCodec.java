@@ -256,7 +256,8 @@ public final class CommandCodec {
             case Command.EndHungAttempt c -> record.setEndHungAttempt(FailureCodec.encode(c));
             case Command.ReportStraggler c -> record.setReportStraggler(FailureCodec.encode(c));
             case Command.NodeCommand c -> NodeCommandCodec.encode(c, record);
-            case ChangeJobs c -> record.setChangeJobs(JobUpdateCodec.encode(c));
+            case ChangeJobs c ->
+                    record.setChangeJobs(JobUpdateCodec.encode(c, CommandCodec::record));
             case ApplySettings c ->
                     record.setApplySettings(
                             CommandRecord.ApplySettings.newBuilder()
@@ -408,8 +409,15 @@ public final class CommandCodec {
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
-                case CHANGE_JOBS -> JobUpdateCodec.decode(record.getAt(), record.getChangeJobs());
-                case APPLY_SETTINGS -> applySettings(record, jobs);
+                case CHANGE_JOBS ->
+                        JobUpdateCodec.decode(
+                                record.getAt(),
+                                record.getChangeJobs(),
+                                parts(record.getChangeJobs().getChangesList(), jobs));
+                case APPLY_SETTINGS ->
+                        new ApplySettings(
+                                record.getAt(),
+                                parts(record.getApplySettings().getPartsList(), jobs));
                 case REPORT_TRIAL -> SearchCodec.decode(record.getAt(), record.getReportTrial());
                 case RESULT -> ResultCodec.decode(record.getAt(), record.getResult());
                 case NAMED_RESULT ->
@@ -510,13 +518,13 @@ public final class CommandCodec {
         };
     }
 
-    private static Command applySettings(CommandRecord record, JobSeries jobs)
+    private static List<Command> parts(List<CommandRecord> records, JobSeries jobs)
             throws MalformedException {
         var parts = new ArrayList<Command>();
-        for (CommandRecord part : record.getApplySettings().getPartsList()) {
+        for (CommandRecord part : records) {
             parts.add(command(part, jobs));
         }
-        return new ApplySettings(record.getAt(), parts);
+        return parts;
     }
 
     private static Command settingCommand(CommandRecord record) throws MalformedException {

@@ -6,10 +6,14 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.PodCommand;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.PodCommandRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// The bytes of commands that change a submitted job's fields.
 final class JobUpdateCodec {
@@ -27,21 +31,36 @@ final class JobUpdateCodec {
         return new Command.ForceCancelJob(at, body.getJobId(), body.getBy(), body.getReason());
     }
 
-    static CommandRecord.ChangeJobs.Builder encode(ChangeJobs c) {
-        return CommandRecord.ChangeJobs.newBuilder()
-                .setAction(c.action().name())
-                .addAllJobIds(c.jobIds())
-                .setBy(c.by())
-                .setReason(c.reason());
+    static CommandRecord.ChangeJobs.Builder encode(
+            ChangeJobs c, Function<Command, CommandRecord> encoder) {
+        var record = CommandRecord.ChangeJobs.newBuilder();
+        var indices = new LinkedHashMap<Command, Integer>();
+        for (Command part : c.parts()) {
+            record.addJobIds(ChangeJobs.jobOf(part))
+                    .addChangeIndices(
+                            indices.computeIfAbsent(
+                                    ChangeJobs.copy(part, 0, 0), _ -> indices.size()));
+        }
+        indices.keySet().forEach(change -> record.addChanges(encoder.apply(change)));
+        return record;
     }
 
-    static ChangeJobs decode(long at, CommandRecord.ChangeJobs body) {
+    static ChangeJobs decode(long at, CommandRecord.ChangeJobs body, List<Command> changes) {
+        if (body.getChangeIndicesCount() != body.getJobIdsCount()
+                || body.getChangeIndicesList().stream()
+                        .anyMatch(index -> index < 0 || index >= changes.size())) {
+            throw new IllegalArgumentException(
+                    "change_indices: expected a known change for each job");
+        }
         return new ChangeJobs(
                 at,
-                ChangeJobs.Action.valueOf(body.getAction()),
-                body.getJobIdsList(),
-                body.getBy(),
-                body.getReason());
+                IntStream.range(0, body.getJobIdsCount())
+                        .mapToObj(i ->
+                                ChangeJobs.copy(
+                                        changes.get(body.getChangeIndices(i)),
+                                        at,
+                                        body.getJobIds(i)))
+                        .toList());
     }
 
     static CommandRecord.SetNodeSelector.Builder encode(Command.SetNodeSelector c) {

@@ -85,11 +85,14 @@ final class ResultExamples {
                         List.of(
                                 new Command.DeleteReservation(at, "demo", "ada"),
                                 new Command.DeleteQueue(at, "nlp", "ada"))));
-        for (ChangeJobs.Action action : ChangeJobs.Action.values()) {
-            all.put(
-                    "ChangeJobs." + action,
-                    new ChangeJobs(at, action, List.of(17L, 300L), "ada", "typo"));
-        }
+        all.put(
+                "ChangeJobs",
+                new ChangeJobs(
+                        at,
+                        List.of(
+                                new Command.CancelJob(at, 17, "ada", "typo"),
+                                new Command.HoldJob(at, 18, "ada"),
+                                new Command.CancelJob(at, 300, "ada", "typo"))));
         all.put("ReportFiles", new ResultCommand.ReportFiles(at, 17, 5, 1, List.of(PART)));
         all.put(
                 "SealParts",

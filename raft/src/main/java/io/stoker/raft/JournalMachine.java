@@ -68,6 +68,7 @@ final class JournalMachine extends BaseStateMachine {
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final ArrayDeque<CompletableFuture<Void>> unapplied = new ArrayDeque<>();
     private final SnapshotTaker taker = new SnapshotTaker(snapshots, this::purge);
     private final AtomicReference<@Nullable JournalException> failure = new AtomicReference<>();
@@ -369,6 +370,7 @@ final class JournalMachine extends BaseStateMachine {
     @Override
     public void close() throws IOException {
         follow();
+        closed.complete(null);
         taker.close();
         progress.close();
         // Ratis closes the log next, also when it stops by itself.
@@ -380,14 +382,14 @@ final class JournalMachine extends BaseStateMachine {
     ///
     /// @return completes when that is done; at once when one is being written already
     CompletableFuture<Void> snapshot() {
-        return taker.take(this::moment);
+        return taker.take(() -> moment(true));
     }
 
     /// Takes a snapshot after the one that is being written, and waits for it.
     ///
     /// @return the entry that the newest snapshot reaches to
     long snapshotNow() {
-        taker.takeNext(this::moment).join();
+        taker.takeNext(() -> moment(true)).join();
         return takeSnapshot();
     }
 
@@ -419,15 +421,27 @@ final class JournalMachine extends BaseStateMachine {
         return progress;
     }
 
-    private SnapshotTaker.Moment moment() {
+    private SnapshotTaker.Moment moment(boolean asked) {
         synchronized (handOver) {
+            boolean required = asked || schedule.isRequired();
             schedule.taken();
             boolean nothingYet = handedOver.getIndex() < 0 || commands == 0;
             return new SnapshotTaker.Moment(
                     handedOver,
                     commands,
-                    nothingYet ? Optional.empty() : Optional.of(listener.image()));
+                    nothingYet ? Optional.empty() : Optional.of(listener.image()),
+                    image -> keeps(image, required));
         }
+    }
+
+    private boolean keeps(StateImage image, boolean required) {
+        if (!required && listener.needsReplay(image)) {
+            return false;
+        }
+        synchronized (handOver) {
+            schedule.kept();
+        }
+        return true;
     }
 
     private RaftLog log() throws IOException {
@@ -437,9 +451,10 @@ final class JournalMachine extends BaseStateMachine {
     /// Lets go of the log up to an entry.
     void purge(long index) {
         try {
-            log().purge(index).join();
-        } catch (IOException closed) {
-            throw new UncheckedIOException(closed);
+            // When Ratis closes, it drops its queued tasks and never completes their futures.
+            CompletableFuture.anyOf(log().purge(index), closed).join();
+        } catch (IOException gone) {
+            throw new UncheckedIOException(gone);
         }
     }
 
@@ -514,7 +529,7 @@ final class JournalMachine extends BaseStateMachine {
         }
         proposal.committed().complete(first);
         if (snapshotDue) {
-            snapshot();
+            taker.take(() -> moment(false));
         }
         return applied;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.command.Command;
 import io.stoker.model.edge.FileTree;
+import io.stoker.model.image.StateImage;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.api.JournalConfig;
@@ -117,6 +118,27 @@ class SnapshotScheduleTest {
         var aside = new JournalBeforeUpgrade(directory, Seat.read(directory).orElseThrow());
         assertThat(replay(aside.folder()).startedAfter()).isZero();
         assertThat(replay(aside.folder()).stateHash()).isEqualTo(replay(directory).stateHash());
+    }
+
+    @Test
+    void onlyTenSnapshotsInARowAreLeftOutForAListenerThatNeedsAReplay() throws Exception {
+        var needy =
+                new Replica() {
+                    @Override
+                    public boolean needsReplay(StateImage image) {
+                        return true;
+                    }
+                };
+        try (RatisJournal journal = open(needy, FeatureLevel.NEWEST)) {
+            TestWaits.await()
+                    .until(() -> {
+                        for (int i = 0; i < ENTRIES_PER_SNAPSHOT; i++) {
+                            append(journal, new Command.ReviewPromises(1));
+                        }
+                        return !saved().isEmpty();
+                    });
+        }
+        assertThat(snapshots().getFirst()).isGreaterThan(10 * ENTRIES_PER_SNAPSHOT);
     }
 
     private void runAndStop(int entries) throws Exception {

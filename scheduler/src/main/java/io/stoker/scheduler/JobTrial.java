@@ -276,7 +276,7 @@ final class JobTrial {
                                 && (!gang.roles().isEmpty()
                                         || target.fitting() >= sizes.least(gang)));
         if (lacksRoom) {
-            refuse(demand, shape, target, outcome, guarded);
+            refuse(shape, target, outcome, excluded, guarded);
         } else {
             noteExcluded(head, room, excluded);
         }
@@ -376,13 +376,21 @@ final class JobTrial {
     }
 
     private void refuse(
-            Demand demand, Shape shape, Target target, Placer.Outcome outcome, boolean guarded) {
+            Shape shape,
+            Target target,
+            Placer.Outcome outcome,
+            Exclusions excluded,
+            boolean guarded) {
+        Demand demand = shape.demand();
         Shortage shortage = target.shortage();
         if (shortage.fitting() == 0 && !guarded) {
             demand.exhausted(shortage);
         }
         Shape.Key least = sizes.leastOf(shape.key());
         PendingReason reason = outcome.reason(least, shortage);
+        if (guarded) {
+            reason = view.recount(reason, excluded, target, least.workers());
+        }
         long until = shape.key().waitsUntil(shape.head().job(), now);
         if (until != 0) {
             queue.alarms().set(shape, until);

@@ -262,7 +262,7 @@ public final class ControllerProcess implements AutoCloseable {
         List<NodeSpec> nodes =
                 shell.views().nodes().stream()
                         .map(NodeImage::spec)
-                        .filter(node -> !Capability.withPods(node).equals(node))
+                        .filter(node -> !Capability.hasPods(node))
                         .toList();
         return new Rotation.Members(
                 others,

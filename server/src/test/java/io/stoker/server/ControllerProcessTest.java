@@ -17,11 +17,14 @@ import io.stoker.model.worker.Order;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalConfig;
+import io.stoker.server.history.History;
+import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -133,6 +136,49 @@ class ControllerProcessTest {
         assertThat(JournalReplay.of(directory, (_, _, _) -> {}).compared())
                 .extracting(JournalReplay.Compared::what)
                 .containsExactly("stop", "snapshot");
+    }
+
+    /// No snapshot has a removed node, so the history learns of it only from the commands.
+    @Test
+    void aRestartDuringAnOutageOfTheHistoryLosesNothing(@TempDir Path data) throws Exception {
+        var history = HistoryConfig.of("", data, Long.MAX_VALUE / 2);
+        Path obstacle = Files.createDirectories(history.directory().resolve("history.db"));
+        var config =
+                new ControllerProcess.Config(
+                        JournalConfig.single(directory, "127.0.0.1", FreePorts.next())
+                                .withLimits(new JournalConfig.Limits(100, 1 << 20, 1 << 20)),
+                        new InetSocketAddress("127.0.0.1", FreePorts.next()),
+                        ShellConfig.DEFAULT.withHistory(Optional.of(history)),
+                        1_000);
+        int node;
+        try (var controller = ControllerProcess.start(config)) {
+            controller.shell().upToDate().get(10, TimeUnit.SECONDS);
+            node =
+                    (int)
+                            ask(
+                                    controller,
+                                    at ->
+                                            new Command.RegisterNode(
+                                                    at, node("n1"), "boot-1", List.of()));
+            ask(controller, at -> new Command.DrainNode(at, node, "ada", "repair"));
+            ask(controller, at -> new Command.RemoveNode(at, node, "ada"));
+            for (int i = 0; i < 30; i++) {
+                ask(
+                        controller,
+                        at -> new Command.SubmitJob(at, JobSpec.named("job"), Optional.empty()));
+            }
+            // The snapshot that is due has waited for the database as well.
+            History away = controller.shell().history().orElseThrow();
+            assertThat(away.stored(controller.shell().image().get()).get()).isFalse();
+            assertThat(away.stored(controller.shell().image().get()).get()).isFalse();
+        }
+        Files.delete(obstacle);
+
+        try (var controller = ControllerProcess.start(config)) {
+            History back = controller.shell().history().orElseThrow();
+            TestWaits.await().until(() -> back.stored(controller.shell().image().get()).get());
+            assertThat(back.reader().removedNode(node)).contains("n1");
+        }
     }
 
     @Test

@@ -326,11 +326,11 @@ public final class CheckpointKeeper implements AutoCloseable {
                 if (background.isShutdown()) {
                     return; // The next agent takes it.
                 }
-                LOG.warn(
-                        "job {}: the checkpoint of step {} is not kept: {}",
-                        saved.origin().jobId(),
-                        saved.origin().step(),
-                        failed.getMessage());
+                String why =
+                        "the checkpoint %s is not kept, so no other node can resume from it: %s"
+                                .formatted(name(saved), failed.getMessage());
+                LOG.warn("job {}, step {}: {}", saved.origin().jobId(), saved.origin().step(), why);
+                worker(saved.origin()).explain(why);
             }
             next = queue.next(saved);
             tell();

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,19 +58,17 @@ final class GpuResets {
                         .map(GpuDevice::pci)
                         .distinct()
                         .toList();
-        failure =
+        Optional<SiteCommand.Failure> failed =
                 command.run(
-                                Map.of(
-                                        "STOKER_NODE",
-                                        node,
-                                        "STOKER_GPU_UUIDS",
-                                        String.join(",", uuids),
-                                        "STOKER_GPU_ADDRESSES",
-                                        String.join(",", addresses)))
-                        .orElse("");
-        if (!failure.isEmpty()) {
-            LOG.error("{}", failure);
-        }
+                        Map.of(
+                                "STOKER_NODE",
+                                node,
+                                "STOKER_GPU_UUIDS",
+                                String.join(",", uuids),
+                                "STOKER_GPU_ADDRESSES",
+                                String.join(",", addresses)));
+        failed.ifPresent(one -> LOG.error("{}", one.withOutput()));
+        failure = failed.map(SiteCommand.Failure::reason).orElse("");
         return failure.isEmpty();
     }
 

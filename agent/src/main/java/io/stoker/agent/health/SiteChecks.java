@@ -42,7 +42,7 @@ public final class SiteChecks implements AutoCloseable {
     /// A health check could fail under the load of a node test, or disturb it.
     private final ReentrantLock exclusive = new ReentrantLock(true);
 
-    private String problem = "";
+    private Optional<SiteCommand.Failure> lastFailure = Optional.empty();
     private long passedAt;
     private long hookFailedAt = -1;
 
@@ -72,7 +72,8 @@ public final class SiteChecks implements AutoCloseable {
                 !config.check().isEmpty()
                         && passedAt > hookFailedAt
                         && failures.values().stream().allMatch(count -> count < MAX_HOOK_FAILURES);
-        return new Verdict(problem, passedAt, cleared);
+        return new Verdict(
+                lastFailure.map(SiteCommand.Failure::reason).orElse(""), passedAt, cleared);
     }
 
     /// {@return why the prolog failed, or nothing, once it has ended}
@@ -107,8 +108,10 @@ public final class SiteChecks implements AutoCloseable {
         try {
             threads.execute(() -> {
                 try {
-                    Optional<String> failure =
+                    Optional<SiteCommand.Failure> failed =
                             new SiteCommand(name, command, config.timeoutMillis()).run(variables);
+                    failed.ifPresent(one -> LOG.error("job {}: {}", key.jobId(), one.withOutput()));
+                    Optional<String> failure = failed.map(SiteCommand.Failure::reason);
                     hookEnded(name, failure.isPresent());
                     failure.ifPresent(drain);
                     ended.complete(failure);
@@ -138,7 +141,8 @@ public final class SiteChecks implements AutoCloseable {
         exclusive.lockInterruptibly();
         try {
             return new SiteCommand("node test", config.nodeTest(), config.nodeTestTimeoutMillis())
-                    .runSupervised(variables, output);
+                    .runSupervised(variables, output)
+                    .map(one -> one.withOutputIn("the agent's node-test.log"));
         } finally {
             exclusive.unlock();
         }
@@ -151,7 +155,7 @@ public final class SiteChecks implements AutoCloseable {
                 exclusive.lockInterruptibly();
                 try {
                     long startedAt = uptime.millis();
-                    checked(startedAt, check.run(Map.of("STOKER_NODE", node)).orElse(""));
+                    checked(startedAt, check.run(Map.of("STOKER_NODE", node)));
                 } finally {
                     exclusive.unlock();
                 }
@@ -162,13 +166,13 @@ public final class SiteChecks implements AutoCloseable {
         }
     }
 
-    private synchronized void checked(long startedAt, String failure) {
-        if (problem.isEmpty() && !failure.isEmpty()) {
-            LOG.error("{}", failure);
-        } else if (!problem.isEmpty() && failure.isEmpty()) {
-            LOG.info("the health check passes again");
+    private synchronized void checked(long startedAt, Optional<SiteCommand.Failure> failure) {
+        if (!failure.equals(lastFailure)) {
+            failure.ifPresentOrElse(
+                    one -> LOG.error("{}", one.withOutput()),
+                    () -> LOG.info("the health check passes again"));
         }
-        problem = failure;
+        lastFailure = failure;
         passedAt = failure.isEmpty() ? startedAt : -1;
     }
 

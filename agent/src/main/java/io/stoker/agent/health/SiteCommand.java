@@ -25,21 +25,38 @@ record SiteCommand(String name, String command, long timeoutMillis) {
     private static final String SUPERVISOR =
             "exec 3<&0; (read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec /bin/sh -c \"$1\" </dev/null 3<&-";
 
-    /// {@return why it failed, with the end of its output; empty when it succeeded}
-    Optional<String> run(Map<String, String> variables) throws InterruptedException {
+    /// @param how names the command and its exit code
+    /// @param output the end of what it printed
+    record Failure(String how, String output) {
+        String withOutput() {
+            return output.isEmpty() ? how : how + ": " + output;
+        }
+
+        /// A command may print what is a job's or the site's, and every user reads a node's reason.
+        String reason() {
+            return withOutputIn("the agent's log");
+        }
+
+        String withOutputIn(String place) {
+            return output.isEmpty() ? how : how + "; its output is in " + place;
+        }
+    }
+
+    /// {@return why it failed; empty when it succeeded}
+    Optional<Failure> run(Map<String, String> variables) throws InterruptedException {
         var builder = new ProcessBuilder("setsid", "/bin/sh", "-c", HiddenShell.RUN);
         return run(builder.redirectInput(new File("/dev/null")), variables, Optional.empty());
     }
 
     /// Like [#run], but leaves no process behind, and passes on the end of the output.
-    Optional<String> runSupervised(Map<String, String> variables, Consumer<String> output)
+    Optional<Failure> runSupervised(Map<String, String> variables, Consumer<String> output)
             throws InterruptedException {
         var builder =
                 new ProcessBuilder("setsid", "/bin/sh", "-c", SUPERVISOR, "sh", HiddenShell.RUN);
         return run(builder, variables, Optional.of(output));
     }
 
-    private Optional<String> run(
+    private Optional<Failure> run(
             ProcessBuilder builder,
             Map<String, String> variables,
             Optional<Consumer<String>> listener)
@@ -53,7 +70,8 @@ record SiteCommand(String name, String command, long timeoutMillis) {
         try {
             process = builder.start();
         } catch (IOException failed) {
-            return Optional.of(name + " could not be started: " + failed.getMessage());
+            return Optional.of(
+                    new Failure(name + " could not be started: " + failed.getMessage(), ""));
         }
         StringBuffer tail = new StringBuffer();
         Thread reader =
@@ -93,7 +111,7 @@ record SiteCommand(String name, String command, long timeoutMillis) {
                 ended
                         ? "failed with exit code " + process.exitValue()
                         : "was killed after its time limit of " + timeoutMillis + " ms";
-        return Optional.of(name + " " + how + (output.isEmpty() ? "" : ": " + output));
+        return Optional.of(new Failure(name + " " + how, output));
     }
 
     private static void keepTail(InputStream output, StringBuffer tail) {

@@ -1,5 +1,6 @@
 package io.stoker.agent.kernel;
 
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -87,8 +88,8 @@ public final class KernelLog implements AutoCloseable {
         boolean warned = false;
         try {
             while (true) {
-                try (FileChannel channel = FileChannel.open(log)) {
-                    follow(channel);
+                try {
+                    followAndClose(FileChannel.open(log));
                 } catch (IOException unreadable) {
                     if (!warned && !Thread.currentThread().isInterrupted()) {
                         LOG.warn(
@@ -101,7 +102,15 @@ public final class KernelLog implements AutoCloseable {
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException closed) {
-            save();
+            // The thread ends.
+        }
+    }
+
+    /// The lock lets [#close] wait for the reading, but not for an `open` that blocks.
+    private synchronized void followAndClose(FileChannel channel)
+            throws IOException, InterruptedException {
+        try (channel) {
+            follow(channel);
         }
     }
 
@@ -164,7 +173,7 @@ public final class KernelLog implements AutoCloseable {
             unsaved = false;
 
             try {
-                Files.writeString(cursor, position + " " + source + "\n");
+                AtomicFile.of(cursor).write(position + " " + source + "\n");
             } catch (IOException diskFull) {
                 LOG.debug("{} could not be written", cursor, diskFull);
             }
@@ -174,10 +183,8 @@ public final class KernelLog implements AutoCloseable {
     @Override
     public void close() {
         thread.interrupt();
-        try {
-            thread.join(1_000);
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
+        synchronized (this) {
+            save();
         }
     }
 }

@@ -3,7 +3,8 @@ package io.stoker.agent.launch;
 import java.nio.file.Path;
 
 /// Writes a batch script's output and errors into a file each, as `sbatch --error` asks, and both
-/// into the log. Like [OutputFile] it runs as the job's user.
+/// into the log. Like [OutputFile] it runs as the job's user. It also serves a job with one file
+/// whose log cannot be followed.
 final class ErrorFile {
     /// The copiers are never killed here: during a stop, other processes may print after the script
     /// has ended. Such a process keeps the pipes open, so the wait for them has a limit.

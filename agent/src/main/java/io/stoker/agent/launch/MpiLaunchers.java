@@ -18,12 +18,6 @@ public final class MpiLaunchers {
     private static final Pattern LAUNCHER =
             Pattern.compile("(.*/)?(mpirun|mpiexec|[op]rterun)(\\.(openmpi|mpich|hydra))?");
 
-    /// A command that starts the ranks on all workers. `deepspeed` is also a module and a value.
-    private static final Pattern STARTS_RANKS =
-            Pattern.compile(
-                    "(?m)(^|[\\s;&|(/])(mpirun|mpiexec|srun|horovodrun)(\\.(openmpi|mpich|hydra))?\\s"
-                            + "|(^|[;&|(]|exec |-c |/bin/)\\h*+deepspeed\\s");
-
     private MpiLaunchers() {}
 
     /// {@return the order of a job with `launcher: mpi` as that of the batch job which it stands
@@ -42,24 +36,10 @@ public final class MpiLaunchers {
                                     LaunchRules.Launcher.BATCH,
                                     Math.max(1, order.allocation().gpuCount())));
         }
-        String text =
-                job.workload() instanceof Workload.Script script
-                        ? script.text().replaceAll("(?m)(^|\\s)#.*", "")
-                        : String.join(" ", argv);
-        boolean startsRanks = STARTS_RANKS.matcher(text).find();
-        // With this option, DeepSpeed's launcher must run on every node.
-        if (!startsRanks || text.matches("(?s).*--no_ssh\\b.*") && !text.contains("srun")) {
-            String options = startsRanks ? OPTION : "--mpi=\"${SLURM_MPI_TYPE:-auto}\"";
-            job =
-                    job.withWorkload(
-                            new Workload.Script(
-                                    "#!/bin/sh\nexec srun %s --kill-on-bad-exit=%d -- \"$@\"\n"
-                                            .formatted(
-                                                    options,
-                                                    job.failures().killsOnBadExit() ? 1 : 0),
-                                    argv));
-        }
-        return order.withSpec(job);
+        String script =
+                "#!/bin/sh\n%s=1 exec srun --mpi=\"${SLURM_MPI_TYPE:-auto}\" --kill-on-bad-exit=%d -- \"$@\"\n"
+                        .formatted(RankGuard.VARIABLE, job.failures().killsOnBadExit() ? 1 : 0);
+        return order.withSpec(job.withWorkload(new Workload.Script(script, argv)));
     }
 
     /// Adds what the launchers read in a batch script.

@@ -21,7 +21,8 @@ public final class OutputFile {
 
     private static final String TEXT =
             """
-            _log=$1 _file=$2 _first=$3 _copied=$4; shift 4
+            _log=$1 _file=$2 _first=$3 _copied=$4 _flushed=$5; shift 5
+            case $_file in /dev/stdout|/dev/stderr) exec "$@" ;; esac
             case $_file in */*) [ -d "${_file%/*}" ] || mkdir -p -- "${_file%/*}" 2>/dev/null ;; esac
             if [ "$_first" ]; then true > "$_file"; else true >> "$_file"; fi 2>/dev/null || {
               echo "stoker: output: '$_file' cannot be written; name a file in a folder that the job may write to" >&2
@@ -57,6 +58,7 @@ public final class OutputFile {
             trap - HUP INT
             trap : TERM
             "$@"; code=$?
+            [ ! -p "$_flushed" ] || (trap '' HUP INT TERM; read -r _ < "$_flushed")
             [ ! -e "${_log%/*}/stopped" ] || { wc -c < "$_log" > "$_copied"; } 2>/dev/null
             kill -KILL $_end; wait $_end 2>/dev/null
             # A change of the log wakes tail, which would otherwise look for the end after its pause.
@@ -75,7 +77,10 @@ public final class OutputFile {
     /// this worker's output does not go there}
     ///
     /// @param log where the worker's output goes
-    public static Optional<ShellFragment> copier(Order.StartWorker order, String node, Path log) {
+    /// @param flushed a pipe that ends when the log has all that was printed; empty if the log
+    ///   cannot be followed, so that the file must be written before it
+    public static Optional<ShellFragment> copier(
+            Order.StartWorker order, String node, Path log, Optional<Path> flushed) {
         OutputRules rules = order.spec().output();
         int place = order.gang().rankOf(order.allocation().rank());
         List<String> files = files(order, node);
@@ -85,7 +90,7 @@ public final class OutputFile {
         boolean successor = order.joinsSurvivors() && place != order.allocation().rank();
         boolean first = RefusedStarts.restarts(order) == 0 && !rules.append() && !successor;
         String output = files.getFirst();
-        if (files.size() > 1) {
+        if (files.size() > 1 || flushed.isEmpty()) {
             return Optional.of(
                     ErrorFile.copier(
                             log.resolveSibling("tmp/.streams"), output, files.getLast(), first));
@@ -97,7 +102,8 @@ public final class OutputFile {
                         log,
                         output,
                         first ? "first" : "",
-                        log.resolveSibling(OutputCopy.COPIED)));
+                        log.resolveSibling(OutputCopy.COPIED),
+                        flushed.get()));
     }
 
     /// {@return the file for a worker's output, if any, and then that for its errors, if it is

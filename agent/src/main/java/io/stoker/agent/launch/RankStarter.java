@@ -16,9 +16,12 @@ import java.util.stream.Collectors;
 /// grace is over; whatever is left then is killed by the worker's shim. A starter that is told to
 /// let them go on ends with the highest code of all. The program's words arrive as arguments;
 /// nothing is pasted into shell text.
+///
+/// If a rank's `STOKER_OUTPUT` or `STOKER_ERROR` names a regular file, the starter copies into it,
+/// and the variable names the pipe instead. `> /dev/stderr` would truncate the file itself.
 public final class RankStarter {
-    /// A shell function that returns once none of these copiers has waited for its reader for 2 s.
-    /// They can then be killed without a loss, also behind a slow reader.
+    /// A shell function that returns once none of these copiers has waited for its reader or its
+    /// disk for 2 s. They can then be killed without a loss, also behind a slow reader.
     public static final String AWAIT_IDLE =
             """
             await_idle() {
@@ -29,6 +32,8 @@ public final class RankStarter {
                 for _copier; do
                   _waits=; read -r _waits < "/proc/$_copier/wchan"
                   case $_waits in *write* | *send* | *wait_memory*) _idle=0 ;; esac
+                  _waits=; read -r _ _ _waits _ < "/proc/$_copier/stat"
+                  [ "$_waits" != D ] || _idle=0
                 done
               done
             }
@@ -37,7 +42,7 @@ public final class RankStarter {
     private static final String TEXT =
             """
             _pipe=$1; _stopped=$2; _grace=$3; _patient=$4; _lines=$5; _count=$6; shift 6
-            rm -f "$_pipe"
+            [ ! -e "$_pipe" ] || rm -f "$_pipe"
             mkfifo "$_pipe" && exec 7<&0 9<>"$_pipe" && rm -f "$_pipe" || exit 126
             _defaults=
             env --default-signal=INT,QUIT true 2>/dev/null && _defaults=--default-signal=INT,QUIT
@@ -53,9 +58,20 @@ public final class RankStarter {
               echo "$? ${_own%% *}" >&9
             }
             label() { trap '' TERM; exec sed -u "s/^/${_own%% *}: /" 9>&-; }
+            # The rank reports a file that cannot be written.
+            copy() {
+              case $_own in *" $1="[!' ']*) ;; *) return ;; esac
+              _file=${_own#*" $1="}; _file=$(printf %b "${_file%% *}"); _copy=$_pipe.$_i.$2
+              [ -f "$_file" ] || [ ! -e "$_file" ] && true 2>/dev/null >>"$_file" || return
+              mkfifo "$_copy" || exit 126
+              (trap '' HUP TERM USR1 USR2 ALRM; exec cat <"$_copy" >>"$_file" 5>&- 7<&- 9>&-) &
+              _printers="$_printers $!"; _own="$_own $1=/dev/fd/$2"
+              eval "exec $2>\\"\\$_copy\\""
+            }
             _i=0; _printers=
             while [ "$_i" -lt "$_count" ]; do
               eval "_own=\\$_set$_i"
+              _copy=; copy STOKER_OUTPUT 5; copy STOKER_ERROR 6
               case $_lines in
                 whole) one "$@" | (trap '' TERM; exec sed -u '' 9>&-) & _printers="$_printers $!" ;;
                 labelled)
@@ -67,6 +83,7 @@ public final class RankStarter {
               esac
               _i=$((_i + 1))
               exec 7</dev/null
+              [ -z "$_copy" ] || exec 5>&- 6>&-
             done
             press() {
               echo "stoker: rank $first ended with code $worst; the other ranks here ($left) end too" >&2

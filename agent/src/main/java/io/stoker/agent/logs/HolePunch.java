@@ -64,6 +64,11 @@ final class HolePunch {
         return calls.isPresent() && punch(calls.get(), path, first, bytes);
     }
 
+    /// Tries it far behind the end of a log that has just begun.
+    boolean worksFor(Path path) {
+        return punch(path, 1L << 30, (1L << 30) + BLOCK);
+    }
+
     private static boolean punch(Calls calls, Path path, long from, long bytes) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = arena.allocateFrom(path.toString());

@@ -1,7 +1,10 @@
 package io.stoker.agent.logs;
 
 import io.stoker.agent.core.WorkerKey;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /// The files that hold what one worker printed.
 ///
@@ -21,6 +24,12 @@ public record LogFile(Path directory) {
     /// {@return when it grew, as [WriteTimes] keeps it}
     Path times() {
         return directory.resolve("stdout.times");
+    }
+
+    /// {@return whether its file system can punch holes} Elsewhere a log shrinks at its limit.
+    public boolean keepsOffsets() throws IOException {
+        Files.write(text(), new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        return new HolePunch().worksFor(text());
     }
 
     /// {@return which part was dropped, as [Gap] keeps it}

@@ -104,6 +104,9 @@ public final class LogKeeper implements AutoCloseable {
                     watcher.run();
                     watcher = null;
                 }
+                if (noted < 0 && now.size() == 0) {
+                    return;
+                }
                 if (noted < 0) {
                     begin();
                 }

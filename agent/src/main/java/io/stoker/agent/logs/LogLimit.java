@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
@@ -18,6 +17,7 @@ import java.util.Locale;
 record LogLimit(long mostBytes, Puncher puncher) {
 
     private static final int LONGEST_LINE = 16 << 10;
+    private static final int PIECE_BYTES = 1 << 20;
 
     /// Gives the disk space between two offsets of a file back.
     @FunctionalInterface
@@ -34,7 +34,7 @@ record LogLimit(long mostBytes, Puncher puncher) {
     /// Drops what is too much.
     ///
     /// @param size of the log, dropped parts included
-    /// @return the gap now; none when everything had to be dropped
+    /// @return the gap now; none where the disk cannot have one
     Gap cut(LogFile log, long size, Gap gap) throws IOException {
         try (FileChannel file =
                 FileChannel.open(log.text(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -43,20 +43,42 @@ record LogLimit(long mostBytes, Puncher puncher) {
             boolean atLineStart = from == 0 || byteAt(file, from - 1) == '\n';
             byte[] note = note(to - from, atLineStart);
             Gap wider = new Gap(from, to - note.length);
-            ByteBuffer bytes = ByteBuffer.wrap(note);
-            while (bytes.hasRemaining()) {
-                file.write(bytes, wider.to() + bytes.position());
-            }
+            write(file, ByteBuffer.wrap(note), wider.to());
             wider.keep(log);
             if (puncher.punch(log.text(), wider.from(), wider.to())) {
                 return wider;
             }
             // Programs append, so they go on at the new end.
-            file.truncate(0);
+            closeGap(file, wider, size + mostBytes / 4);
             Gap.NONE.keep(log);
+            return Gap.NONE;
         }
-        Files.write(log.text(), note(size, true), StandardOpenOption.APPEND);
-        return Gap.NONE;
+    }
+
+    /// Moves what follows the gap to its beginning, with what the worker appends meanwhile.
+    ///
+    /// @param limit the offset at which it stops following a worker that writes faster
+    private void closeGap(FileChannel file, Gap gap, long limit) throws IOException {
+        ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+        long at = gap.to();
+        long end = gap.from();
+        while (at < limit && file.read(piece.clear(), at) > 0) {
+            at += piece.position();
+            end = write(file, piece.flip(), end);
+        }
+        long restBytes = file.size() - at;
+        if (restBytes > 0) {
+            end = write(file, ByteBuffer.wrap(note(restBytes, byteAt(file, end - 1) == '\n')), end);
+        }
+        file.truncate(end);
+    }
+
+    /// {@return the offset behind the bytes}
+    private static long write(FileChannel file, ByteBuffer bytes, long offset) throws IOException {
+        while (bytes.hasRemaining()) {
+            file.write(bytes, offset + bytes.position());
+        }
+        return offset + bytes.position();
     }
 
     private byte[] note(long dropped, boolean atLineStart) {

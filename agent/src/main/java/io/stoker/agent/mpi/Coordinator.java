@@ -162,6 +162,8 @@ final class Coordinator {
                 end = null;
             }
             blame(rank, " before MPI_Finalize");
+        } else if (code == MpiStep.NO_PMIX_CODE && !withoutPmix.isEmpty()) {
+            blame(rank, withoutPmix);
         } else if (code != 0 && step.endsTogether()) {
             blame(rank, "");
         }
@@ -223,7 +225,7 @@ final class Coordinator {
     synchronized void tick(long nowMillis) {
         now = nowMillis;
         if (exitCodes.size() == step.size()) {
-            finish();
+            end(-1, 0, "");
         } else if (!active.isEmpty()) {
             // A worker that has not joined waits for GPUs, which is no fault.
             if (servers.size() == step.hosts().size()) {
@@ -251,28 +253,6 @@ final class Coordinator {
                     1,
                     "waited %d s in %s for %s; SLURM_PMIX_TIMEOUT sets this limit%s"
                             .formatted(seconds, where, step.describe(missing), hint));
-        }
-    }
-
-    private void finish() {
-        int alone = neverInitialized.cardinality();
-        if (alone == 0
-                || step.size() == 1
-                || exitCodes.values().stream().anyMatch(code -> code != 0)) {
-            end(-1, 0, "");
-        } else if (!withoutPmix.isEmpty()) {
-            end(
-                    -1,
-                    step.linked() ? 1 : 0,
-                    "if the program uses Open MPI, its tasks ran as separate copies" + withoutPmix);
-        } else {
-            end(
-                    -1,
-                    0,
-                    step.linked()
-                            ? "the program has MPI, but %d tasks did not connect and may have run as separate copies; Open MPI needs --mpi=pmix, MPICH --mpi=pmi2"
-                                    .formatted(alone)
-                            : "");
         }
     }
 

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 /// @param hosts name of each worker's node
 /// @param nodes for each rank, an index into `hosts`
 /// @param node this worker's index
-/// @param linked whether the program is known to use MPI
 /// @param endsTogether whether any exit code but 0 ends the step
 /// @param startSeconds how long ranks wait for each other until the first fence is complete
 /// @param fenceSeconds the same after it
@@ -25,11 +24,13 @@ public record MpiStep(
         List<String> hosts,
         List<Integer> nodes,
         int node,
-        boolean linked,
         boolean endsTogether,
         int startSeconds,
         int fenceSeconds,
         boolean seenAsRoot) {
+    /// The exit code of an Open MPI 5 program that finds no PMIx server: `MPI_ERR_UNKNOWN`.
+    public static final int NO_PMIX_CODE = 14;
+
     /// {@return the text that the server reads}
     public String text() {
         return Stream.of(
@@ -38,7 +39,6 @@ public record MpiStep(
                         String.join(",", hosts),
                         commas(nodes.stream()),
                         node,
-                        linked,
                         endsTogether,
                         startSeconds,
                         fenceSeconds,
@@ -55,7 +55,6 @@ public record MpiStep(
                 List.of(lines.next().split(",")),
                 Stream.of(lines.next().split(",")).map(Integer::valueOf).toList(),
                 Integer.parseInt(lines.next()),
-                Boolean.parseBoolean(lines.next()),
                 Boolean.parseBoolean(lines.next()),
                 Integer.parseInt(lines.next()),
                 Integer.parseInt(lines.next()),

@@ -17,9 +17,9 @@ final class PrintedMetrics {
                     "(?i)(?<name>[a-z][\\w./-]{0,60}+)"
                             + "(?:['\"]? {0,40}+[=:] {0,40}+"
                             + "(?:['\"]|tensor\\(|np\\.float\\d\\d\\()?"
-                            + "|(?<=loss)[ │]{1,80}+(?=\\d++\\.\\d))"
-                            + "(?<value>-?\\d{1,18}+(?:\\.\\d{1,24}+)?"
-                            + "(?:e[+-]?\\d{1,3}+)?|nan|-?inf)"
+                            + "|(?<=loss)[ │]{1,80}+(?=-?(?:\\d++[.e][\\d+-]|nan|inf)))"
+                            + "(?<value>-?\\d{1,309}+(?:\\.\\d{1,24}+)?"
+                            + "(?:e[+-]?\\d{1,3}+)?|-?(?:nan|inf(?:inity)?))"
                             + "(?![\\w:/.]|%\\|)");
 
     /// `14.4it/s`, `812 samples/s`.
@@ -86,7 +86,9 @@ final class PrintedMetrics {
 
     private static double value(String text) {
         return Double.parseDouble(
-                text.toLowerCase(Locale.ROOT).replace("nan", "NaN").replace("inf", "Infinity"));
+                text.toLowerCase(Locale.ROOT)
+                        .replace("nan", "NaN")
+                        .replaceFirst("inf.*", "Infinity"));
     }
 
     private static boolean isLoss(String name) {

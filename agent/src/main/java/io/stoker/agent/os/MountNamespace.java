@@ -8,8 +8,6 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 
 /// A new mount namespace in which one folder covers a mount point, made without a program. The node
 /// does not see that mount, and its own later mounts reach the namespace. For Linux, as root.
@@ -26,19 +24,10 @@ public record MountNamespace(Path source, Path target, boolean shared) {
     private static final long MS_REC = 0x4000;
     private static final long MS_SLAVE = 0x80000;
 
-    /// Starts a process in the namespace. Linux keeps a namespace for each thread, so a thread is
-    /// made for it, which inherits the caller's `no_new_privs`.
+    /// Moves the calling thread into it.
     ///
-    /// @param spawn returns the process's id; a thread that it started would stay in the namespace
-    /// @return 0 if the kernel refuses the namespace or the mount
-    int start(IntSupplier spawn) {
-        return CompletableFuture.supplyAsync(
-                        () -> enter() ? spawn.getAsInt() : 0,
-                        Thread.ofPlatform().daemon().name("stoker-mounts")::start)
-                .join();
-    }
-
-    private boolean enter() {
+    /// @return false if the kernel refuses the namespace or the mount
+    boolean enter() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment from = arena.allocateFrom(source.toString());
             MemorySegment to = arena.allocateFrom(target.toString());

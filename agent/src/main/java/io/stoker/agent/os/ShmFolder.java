@@ -31,10 +31,42 @@ public record ShmFolder(Path worker) {
     private static final Path MOUNTS = Path.of("/run/stoker-shm");
     private static final String PREFIX = ".stoker-job-";
     private static final String ENDED = PREFIX + "ended-";
+    private static final String KEPT = PREFIX + "kept-";
     private static final String USERS = "users";
     private static final String FILES = "files";
     private static final int MAX_TRIES = 500;
     private static final long PAUSE_NANOS = 10_000_000;
+
+    /// A tmpfs that stays while no worker uses it.
+    ///
+    /// @param link its own entry in `users`. That leads nowhere, so [#leaveDeleted] finds it after
+    ///   a crash.
+    public record Kept(Path link) {
+
+        public boolean isEmpty() {
+            return top(link).resolve(FILES).toFile().list() instanceof String[] names
+                    && names.length == 0;
+        }
+
+        public void release() {
+            leave(link);
+        }
+    }
+
+    /// Mounts one for this worker's agent.
+    public Kept createKept() throws IOException {
+        Path top = MOUNTS.resolve(KEPT + UUID.randomUUID());
+        create(top);
+        Path link = top.resolve(USERS).resolve("agent");
+        return new Kept(Files.createSymbolicLink(link, worker.resolveSibling("none")));
+    }
+
+    /// Makes this worker a user of it.
+    public void join(Kept kept) throws IOException {
+        Path link = kept.link().resolveSibling(worker.getFileName());
+        Files.createSymbolicLink(note(), link);
+        Files.createSymbolicLink(link, worker);
+    }
 
     public static boolean exists(String attempt) {
         return Files.exists(top(attempt, MOUNTS));
@@ -129,7 +161,13 @@ public record ShmFolder(Path worker) {
 
     /// {@return the worker's `/dev/shm` as the agent finds it}
     public Path path() {
-        return link().map(link -> top(link).resolve(FILES)).orElse(NODE);
+        return link().map(link -> hasPassedOn(link) ? link : top(link).resolve(FILES)).orElse(NODE);
+    }
+
+    /// The files of a [Kept] one that this worker has left are another worker's.
+    private static boolean hasPassedOn(Path link) {
+        return String.valueOf(top(link).getFileName()).startsWith(KEPT)
+                && !Files.isSymbolicLink(link);
     }
 
     public boolean isPrivate() {
@@ -157,10 +195,11 @@ public record ShmFolder(Path worker) {
         try {
             requireOwn(top);
             Files.deleteIfExists(link);
-            Files.delete(top.resolve(USERS));
-            delete(top);
-        } catch (IOException inUseOrGone) {
-            // Another worker deletes it, or has done so.
+            if (top.resolve(USERS).toFile().delete()) {
+                delete(top);
+            }
+        } catch (IOException gone) {
+            // Another worker has deleted it.
         }
     }
 

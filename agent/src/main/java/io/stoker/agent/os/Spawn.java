@@ -16,6 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 
 /// Starts a program in a session of its own with one call of posix_spawn(3). Java's own way takes
 /// two programs more, its helper and `setsid`. Safe to call from any thread.
@@ -30,6 +34,15 @@ public final class Spawn {
     private static final int STRUCTURE_BYTES = 1_024;
 
     private static final String ACTIONS = "posix_spawn_file_actions_";
+
+    /// One for each running process, so their stacks are small.
+    private static final Executor REAPERS =
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform()
+                            .daemon()
+                            .stackSize(256 << 10)
+                            .name("stoker-reaper")
+                            .factory());
 
     private final MethodHandle beginActions = function(ACTIONS + "init", ADDRESS);
     private final MethodHandle open =
@@ -87,15 +100,17 @@ public final class Spawn {
         return watch(pid(argv, environment, directory, input, log));
     }
 
-    /// The same in a mount namespace of its own.
+    /// The same in another mount namespace.
+    ///
+    /// @param namespace runs what starts the process there, as [NamespaceThread#start] does
     public Optional<Child> startIn(
-            MountNamespace namespace,
+            ToIntFunction<IntSupplier> namespace,
             List<String> argv,
             Map<String, String> environment,
             Path directory,
             Path input,
             Path log) {
-        return watch(namespace.start(() -> pid(argv, environment, directory, input, log)));
+        return watch(namespace.applyAsInt(() -> pid(argv, environment, directory, input, log)));
     }
 
     /// {@return the number of the new process, 0 for none}
@@ -126,9 +141,7 @@ public final class Spawn {
         if (pid == 0) {
             return Optional.empty();
         }
-        // Java waits for a process that it did not start, and leaves its code to us.
-        ProcessHandle process = ProcessHandle.of(pid).orElseThrow();
-        return Optional.of(new Child(pid, process.onExit().thenApply(_ -> code(pid))));
+        return Optional.of(new Child(pid, CompletableFuture.supplyAsync(() -> code(pid), REAPERS)));
     }
 
     /// {@return the number of the process, 0 for none}
@@ -198,8 +211,8 @@ public final class Spawn {
         return list;
     }
 
-    /// {@return the code of a process that has ended; that of a killed one when somebody else took
-    /// it}
+    /// {@return the code of a process once it has ended; that of a killed one when somebody else
+    /// took it} The JVM's signal handlers have `SA_RESTART`, so they do not interrupt the wait.
     private int code(int pid) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment into = arena.allocate(JAVA_INT);

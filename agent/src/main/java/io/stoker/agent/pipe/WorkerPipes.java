@@ -42,6 +42,8 @@ public final class WorkerPipes implements AutoCloseable {
         if (streams.output() != Streams.Output.LOG) {
             OutputPipes.create(directory(key), streams.output());
             outputs.put(key, OutputPipes.open(directory(key)));
+        } else {
+            new LogPipes(directory(key)).createMerged();
         }
         if (streams.input()) {
             inputs.put(key, InputPipe.create(directory(key)));

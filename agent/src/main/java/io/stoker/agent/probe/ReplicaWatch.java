@@ -1,12 +1,16 @@
 package io.stoker.agent.probe;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.ReplicaTemplate.Probe;
+import io.stoker.model.edge.SocketOwners;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,8 +59,7 @@ final class ReplicaWatch {
         Probe probe = note.readiness();
         int failures = 0;
         do {
-            Optional<PortCheck.Failure> failure =
-                    PortCheck.failure(host, note.port(), probe, note.engineKey());
+            Optional<PortCheck.Failure> failure = check(probe);
             failures = failure.isEmpty() ? 0 : failures + 1;
             if (failure.isEmpty() || !note.wasReady() || failures >= probe.failures()) {
                 readiness =
@@ -78,6 +81,39 @@ final class ReplicaWatch {
                         : Math.min(probe.periodMillis(), STARTING_PERIOD_MILLIS)));
     }
 
+    /// Another user of the node can listen on the port before the engine does. That program must
+    /// get the key neither from the probe, nor from gateways after a probe that has passed.
+    private Optional<PortCheck.Failure> check(Probe probe) {
+        if (note.engineKey().isEmpty() || !SocketOwners.areListed()) {
+            return PortCheck.failure(host, note.port(), probe, note.engineKey());
+        }
+        OptionalInt uid = SocketOwners.listener(new InetSocketAddress(host, note.port()));
+        if (uid.isPresent() && isTrusted(uid.getAsInt())) {
+            return PortCheck.failure(host, note.port(), probe, note.engineKey());
+        }
+        var refusal =
+                new PortCheck.Failure(
+                        "%s listens on port %d; the program must run under the job's account"
+                                .formatted(SocketOwners.describe(uid), note.port()),
+                        false);
+        return uid.isPresent()
+                ? Optional.of(refusal)
+                : PortCheck.failure(host, note.port(), probe, "").or(() -> Optional.of(refusal));
+    }
+
+    private boolean isTrusted(int uid) {
+        try {
+            return SocketOwners.isOwnOrRoot(uid)
+                    || new WorkerDirectory(directory)
+                            .files()
+                            .account()
+                            .filter(account -> account.uid() == uid)
+                            .isPresent();
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     private void rememberReady() {
         note = note.ready();
         try {
@@ -91,10 +127,7 @@ final class ReplicaWatch {
         int failures = 0;
         // The controller may spare an overloaded replica, which can then recover.
         while (sleep(probe.periodMillis())) {
-            Optional<PortCheck.Failure> failure =
-                    note.wasReady()
-                            ? PortCheck.failure(host, note.port(), probe, note.engineKey())
-                            : Optional.empty();
+            Optional<PortCheck.Failure> failure = note.wasReady() ? check(probe) : Optional.empty();
             failures = failure.isEmpty() ? 0 : failures + 1;
             death = failures >= probe.failures() ? failure : Optional.empty();
         }

@@ -586,6 +586,7 @@ public final class ProcessWorkers implements AutoCloseable {
         gangWriters.shutdown();
         stopPoller.shutdown();
         probes.close();
+        launch.node().enclosure().shm().slots().close();
         access.pipes().close();
     }
 }

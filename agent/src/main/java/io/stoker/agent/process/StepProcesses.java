@@ -11,7 +11,9 @@ import io.stoker.agent.launch.WorkerCommand;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Signals;
+import io.stoker.agent.os.Spawn;
 import io.stoker.agent.os.TmpLink;
+import io.stoker.agent.pipe.LogPipes;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.BatchContainers.Wrappers;
 import io.stoker.agent.sandbox.ContainerPlan;
@@ -39,6 +41,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -124,7 +127,7 @@ public final class StepProcesses {
     private final Launcher launcher;
     private final Enclosure enclosure;
     private final BatchContainers containers;
-    private final Map<Started, Process> children = new ConcurrentHashMap<>();
+    private final Map<Started, Spawn.Child> children = new ConcurrentHashMap<>();
     private final Map<WorkerKey, Map<Integer, List<String>>> withDevices =
             new ConcurrentHashMap<>();
 
@@ -167,6 +170,14 @@ public final class StepProcesses {
     /// {@return a worker's log}
     public Optional<Path> log(WorkerKey key) {
         return workers.apply(key).map(worker -> worker.directory().log());
+    }
+
+    /// {@return what a worker's program prints into: a pipe, or under an older agent the log}
+    public Optional<Path> logInput(WorkerKey key) {
+        return workers.apply(key)
+                .map(worker -> new LogPipes(worker.directory()).output())
+                .filter(Files::exists)
+                .or(() -> log(key));
     }
 
     /// Starts a part, unless it was started before.
@@ -222,8 +233,8 @@ public final class StepProcesses {
         WorkerCommand inside =
                 WorkerCommand.of(argv)
                         .after(RankStarter.fragment(manner, part.tasks()))
-                        .wrapped(wrappers.hold())
-                        .after(ShellFragment.preparing("step", OPEN, part.output(), part.error()));
+                        .wrapped(wrappers.hold());
+        inside = printing(inside, part, worker.directory(), directory);
         inside = CallerShell.withUmask(inside, environment);
         Map<String, String> outside = environment;
         if (user.isPresent() || !work.equals(part.directory())) {
@@ -232,37 +243,74 @@ public final class StepProcesses {
             // By this the lease guard knows its shim.
             outside.put("STOKER_NOTIFY", worker.directory().notifications().toString());
         }
-        List<String> command =
-                wrappers.export().apply(launcher.confine(worker.directory(), inside));
-        List<String> shim =
-                enclosure.command(
-                        directory.path(),
-                        worker.spec().memoryMib(),
-                        worker.cell().joins(),
-                        command);
-        boolean usesMps = launcher.node().devices().mps().serves(worker.directory());
-        ProcessBuilder builder =
-                new ProcessBuilder(usesMps ? Shim.leavingItsGroup(shim) : shim)
-                        .directory((user.isPresent() ? Path.of("/") : part.directory()).toFile())
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(
-                                ProcessBuilder.Redirect.appendTo(
-                                        worker.directory().log().toFile()));
-        builder.environment().clear();
-        builder.environment().putAll(outside);
+        Spawn.Child child =
+                spawn(
+                        worker,
+                        directory,
+                        inside,
+                        wrappers,
+                        outside,
+                        user.isPresent() ? Path.of("/") : part.directory());
         Started started = new Started(key, step);
-        Process child = enclosure.start(builder);
         children.put(started, child);
         if (!part.devices().isEmpty()) {
             withDevices(key).put(step, part.devices());
         }
-        child.onExit().thenRun(() -> children.remove(started));
+        child.code().thenRun(() -> children.remove(started));
+    }
+
+    /// {@return the command with the outputs that a part asks for} It gets Stoker's files as pipes.
+    private static WorkerCommand printing(
+            WorkerCommand command, Part part, WorkerDirectory worker, WorkerDirectory step)
+            throws IOException {
+        if (part.output().equals(worker.log())) {
+            new LogPipes(step).createMerged();
+        } else if (part.output().equals(step.path().resolve(OUTPUT))) {
+            new LogPipes(step).createSeparate();
+        } else {
+            return command.after(
+                    ShellFragment.preparing("step", OPEN, part.output(), part.error()));
+        }
+        return command;
+    }
+
+    private Spawn.Child spawn(
+            LiveWorker worker,
+            WorkerDirectory step,
+            WorkerCommand command,
+            Wrappers wrappers,
+            Map<String, String> environment,
+            Path startsIn)
+            throws IOException {
+        boolean usesMps = launcher.node().devices().mps().serves(worker.directory());
+        UnaryOperator<List<String>> underShim =
+                argv -> {
+                    List<String> shim =
+                            enclosure.command(
+                                    step.path(),
+                                    worker.spec().memoryMib(),
+                                    worker.cell().joins(),
+                                    argv);
+                    return usesMps ? Shim.leavingItsGroup(shim) : shim;
+                };
+        List<String> confined = launcher.confine(worker.directory(), command);
+        List<String> exported = wrappers.export().apply(confined);
+        Spawn.Child child =
+                enclosure.start(
+                        underShim.apply(exported),
+                        exported.equals(confined)
+                                ? launcher.shortcut(worker.directory(), command, underShim)
+                                : Optional.empty(),
+                        environment,
+                        startsIn,
+                        Path.of("/dev/null"),
+                        worker.directory().log());
         if (usesMps) {
-            child.onExit()
+            child.code()
                     .thenRunAsync(
                             () -> stops.killGroup(worker, child.pid()), Thread::startVirtualThread);
         }
+        return child;
     }
 
     /// {@return the folder for the part's tasks}
@@ -367,10 +415,10 @@ public final class StepProcesses {
                     .ifPresent(worker ->
                             shim.ifPresent(one -> stops.pollStep(worker, directory, one)));
         }
-        Process child = children.get(new Started(key, step));
+        Spawn.Child child = children.get(new Started(key, step));
         boolean runs =
                 child != null
-                        ? child.isAlive()
+                        ? !child.code().isDone()
                         : directory.shim().filter(ProcessStat::alive).isPresent();
         // Asked in this order: a shim writes the code and then ends.
         Optional<Integer> code = directory.exitCode();

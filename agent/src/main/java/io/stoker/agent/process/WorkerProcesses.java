@@ -124,10 +124,21 @@ final class WorkerProcesses {
         return List.copyOf(members.values());
     }
 
-    /// {@return whether anything is left but Stoker's own shell wrappers and their timers}
+    /// {@return whether anything is left but Stoker's own shell wrappers, their timers, and copiers
+    /// that have nothing to copy}
     boolean hasUserProcess() {
         return programs().stream()
-                .anyMatch(process -> wrapperName(process.pid()).isEmpty() && !isTimer(process));
+                .anyMatch(process ->
+                        wrapperName(process.pid()).isEmpty()
+                                && !isTimer(process)
+                                && !isIdleCopier(process));
+    }
+
+    /// The job's program has ended when this is asked, so a `cat` below a shim is its copier.
+    private boolean isIdleCopier(ProcessStat process) {
+        return process.state() == 'S'
+                && reader.arguments(process.pid()).equals(List.of("cat"))
+                && wrapperName(process.parent()).equals("stoker-worker");
     }
 
     /// {@return whether the rank starter still times a grace period, after a rank has failed}

@@ -8,6 +8,7 @@ import io.stoker.agent.store.KeptFiles;
 import io.stoker.agent.trust.PeerSecret;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.model.edge.FileModes;
+import io.stoker.model.result.Part;
 import io.stoker.protocol.proto.ResultFolder;
 import io.stoker.protocol.proto.ResultLayer;
 import io.stoker.protocol.proto.ResultManifest;
@@ -52,8 +53,7 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints, PeerSecret 
 
     private void answer(ResultRequest request, Exchange leader) throws IOException {
         if (request.hasSeal()) {
-            ResultManifest manifest = results.list(request.getSeal(), ResultRequest.Listing.SEALED);
-            leader.send(ResultCodec.encode(Manifests.seal(manifest)));
+            leader.send(ResultCodec.encode(seal(request.getSeal())));
         } else if (request.hasStore()) {
             store(request.getStore(), new RemoteFiles(leader, secret));
             leader.send(ResultRequest.newBuilder().setDone(true).build());
@@ -71,6 +71,22 @@ public record ResultDesk(NodeResults results, KeptFiles checkpoints, PeerSecret 
         } else {
             throw new IOException("this node's agent does not know the request");
         }
+    }
+
+    /// A folder that a deletion has just emptied must not count as one in which the job left no
+    /// file.
+    private Part.Seal seal(ResultFolder folder) throws IOException {
+        Part.Seal seal = Manifests.seal(results.list(folder, ResultRequest.Listing.SEALED));
+        Directories directories = results.directories();
+        if (seal.equals(Part.Seal.NONE)
+                && directories
+                                .deletions()
+                                .explain(PartFolder.of(directories, folder).outputs())
+                                .orElse(null)
+                        instanceof String why) {
+            throw new ResultException(ResultException.Kind.GONE, why);
+        }
+        return seal;
     }
 
     private void store(ResultFolder folder, ResultSource remote) throws IOException {

@@ -20,6 +20,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.ScriptImage;
+import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Streams;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
@@ -95,13 +96,20 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
 
     /// {@return whether a container has a folder without the node's of that name}
     public boolean hasFolder(Order.StartWorker order, Image image, Path folder) {
-        return image.hasFolder(folder)
+        return image.hasFolder(folder) && !isSubmissionFolder(order.spec(), folder)
                 || Stream.concat(
                                 node.configured().stream(),
                                 BindMount.of(order.spec().environment()).stream())
                         .anyMatch(one ->
                                 !one.source().equals(one.target())
                                         && folder.startsWith(one.target()));
+    }
+
+    /// It holds the user's code and must keep what the job writes, also where images have that
+    /// name, as with `/workspace`. A container cannot give up its `/` or its `/tmp`.
+    private static boolean isSubmissionFolder(JobSpec job, Path folder) {
+        return job.labels().containsKey(JobFiles.RELATIVE_WORKDIR)
+                && !List.of(Path.of("/"), Path.of("/tmp")).contains(folder);
     }
 
     /// Gives a clear reason early. The rights are enforced when the container is made.

@@ -4,6 +4,7 @@ import io.stoker.agent.container.DriverScript;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.device.NodeMounts;
+import io.stoker.agent.launch.RankGuard;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -87,7 +88,8 @@ public record ContainerPlan(
         all.put("node_libraries", node.nodeEnv().getOrDefault("LD_LIBRARY_PATH", ""));
         all.put(
                 "tools",
-                tools
+                RankGuard.pathPrefix(variables, tools)
+                        + tools
                         + ":"
                         + tools.resolve("slurm")
                         + (hasDriver ? ":" + DriverFiles.PROGRAMS : ""));

@@ -10,6 +10,7 @@ import io.stoker.agent.os.MountNamespace;
 import io.stoker.agent.os.Privileges;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.gang.WholeNodes;
 import io.stoker.model.worker.Order;
@@ -20,6 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,6 +44,7 @@ public final class Enclosure {
 
     private final int processes;
     private final int processesOfUser;
+    private final boolean findsAllProcesses;
     private final JobUsers users;
     private final PrivateShm shm = new PrivateShm();
     private final Privileges privileges = new Privileges();
@@ -58,6 +62,7 @@ public final class Enclosure {
                                 PROCESSES_A_CORE * Runtime.getRuntime().availableProcessors());
 
         this.processesOfUser = isolation.processes() ? 0 : shareOfUser(Engine.root());
+        this.findsAllProcesses = isolation.processes();
         this.users = users;
     }
 
@@ -94,6 +99,15 @@ public final class Enclosure {
 
     private boolean jobMounts(Optional<JobUser> user) {
         return user.isEmpty() || confinement.newPrivileges();
+    }
+
+    /// {@return whose [TaskSlots] a worker may take} That needs a task without peers, which can
+    /// leave neither a mount nor a process behind.
+    public Optional<TaskSlots.Owner> slotOwner(JobSpec job, Optional<JobUser> user) {
+        boolean alone = job.places() == 1 && !job.elastic().active();
+        return job.task()
+                .filter(_ -> alone && findsAllProcesses && !jobMounts(user))
+                .flatMap(task -> user.map(one -> new TaskSlots.Owner(task.arrayId(), one.uid())));
     }
 
     /// {@return what does the work of [#confine] with fewer programs, for the usual worker}
@@ -222,7 +236,9 @@ public final class Enclosure {
         if (spawn.isPresent() && shortcut.isPresent()) {
             List<String> argv = Shim.inItsSession(shortcut.get().command());
             MountNamespace namespace = shortcut.get().namespace();
-            child = spawn.get().startIn(namespace, argv, environment, work, input, log);
+            ToIntFunction<IntSupplier> inside =
+                    start -> shm.slots().start(log.resolveSibling(""), namespace, start);
+            child = spawn.get().startIn(inside, argv, environment, work, input, log);
         }
         if (spawn.isPresent() && child.isEmpty()) {
             child = spawn.get().start(Shim.inItsSession(command), environment, work, input, log);

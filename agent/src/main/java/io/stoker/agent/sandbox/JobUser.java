@@ -81,7 +81,7 @@ public record JobUser(Account account, boolean personal, boolean allotted) {
             }
         }
         admit(directory.path());
-        // Steps append to it, and programs open it again as /dev/stdout.
+        // The copy into the job's output file reads it.
         own(
                 Files.write(
                         directory.log(),

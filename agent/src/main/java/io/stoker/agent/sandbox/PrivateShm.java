@@ -27,13 +27,17 @@ public final class PrivateShm {
     @GuardedBy("this")
     private @Nullable Boolean tmpfs;
 
+    private final TaskSlots slots = new TaskSlots();
+
     /// @param files the worker's rights
+    /// @param slot whose slot it may take
     /// @param variables the worker's, which name its MPS daemon
     /// @param folders what the worker must find under the node's names
     public void prepare(
             Order.StartWorker order,
             WorkerDirectory directory,
             UserFiles files,
+            Optional<TaskSlots.Owner> slot,
             Map<String, String> variables,
             List<Path> folders)
             throws IOException, Program.NotRunnable {
@@ -45,8 +49,22 @@ public final class PrivateShm {
         boolean wanted =
                 ShmFolder.exists(attempt) || asked(order) && !peerUsesNodes(order, directory);
         if (wanted && !usesMps(order, variables) && !wouldHide(files, folders) && mountable()) {
-            new ShmFolder(directory.path()).join(attempt, tmpfs());
+            var shm = new ShmFolder(directory.path());
+            if (slot.isPresent() && tmpfs()) {
+                slots.join(slot.get(), shm);
+            } else {
+                shm.join(attempt, tmpfs());
+            }
         }
+    }
+
+    /// Call it once the worker has no process left.
+    public void release(WorkerDirectory directory) {
+        slots.leave(directory);
+    }
+
+    public TaskSlots slots() {
+        return slots;
     }
 
     private static boolean asked(Order.StartWorker order) throws Program.NotRunnable {

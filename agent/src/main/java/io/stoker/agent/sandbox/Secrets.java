@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.access.UserSecret;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ public record Secrets(Path folder) {
                             && Files.isRegularFile(file);
             if (!there) {
                 throw new Program.NotRunnable(
-                        126,
+                        UserSecret.MISSING_CODE,
                         "secrets: user %s has no secret %s on this node; set it with `stoker secret set %2$s`, or an administrator puts it into %3$s"
                                 .formatted(user, name, file));
             }

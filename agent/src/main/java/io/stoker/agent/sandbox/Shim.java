@@ -19,7 +19,8 @@ import java.util.List;
 ///
 /// If a client is attached, the shim holds the worker's pipes open: see `agent.pipe`. At the end it
 /// saves what they still hold, in case no agent is there to read it. A wrapper's own messages
-/// belong on standard error, which that client keeps apart from the program's output.
+/// belong on standard error, which that client keeps apart from the program's output. Without a
+/// client, the program prints into a [LogCopier].
 ///
 /// During a stop, other processes may still be saving when the program ends. The shim then writes
 /// `code` instead of `exit` and pauses until [StopSignals] kills it. While it exists, the group id
@@ -45,6 +46,7 @@ public final class Shim {
               exec 6<>"$_dir/stdin/release" 7<>"$_dir/stdin/pipe"
               read -r _ <&6 &
             ) fi
+            START_COPY
             _pipes=
             if [ -p "$_dir/pipes/out" ]; then _pipes=out; exec 8<>"$_dir/pipes/out" 9>&8; fi
             if [ -p "$_dir/pipes/err" ]; then _pipes='out err'; exec 9<>"$_dir/pipes/err"; fi
@@ -56,6 +58,7 @@ public final class Shim {
             else "$@"; code=$?
             fi
             times > "$_dir/cpu"
+            FLUSH_COPY
             if [ -n "$_stop" ] || [ -e "$_dir/stopped" ]; then
               printf '%s\\n' "$code" > "$_dir/code" && while :; do kill -STOP $$; done
             fi
@@ -67,7 +70,9 @@ public final class Shim {
               echo "$_boot $_up $code" > "$_dir/ended"; } 2>/dev/null
             printf '%s\\n' "$code" > "$_dir/exit" || command -p ln -s "$code" "$_dir/exit-link"
             kill -KILL 0
-            """;
+            """
+                    .replace("START_COPY\n", LogCopier.START)
+                    .replace("FLUSH_COPY\n", LogCopier.FLUSH);
 
     private Shim() {}
 

@@ -1,6 +1,7 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.account.UserFiles;
+import io.stoker.agent.launch.RankGuard;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.text.Umask;
@@ -55,6 +56,7 @@ record Ask(
                 environment.put(one.substring(0, equals), one.substring(equals + 1));
             }
         }
+        RankGuard.removeFrom(environment);
         environment.computeIfPresent(Umask.VARIABLE, (_, line) -> line.strip());
         List<String> words = parts(files, folder.resolve("words"));
         if (words.isEmpty()) {
@@ -142,8 +144,10 @@ record Ask(
     /// {@return whether what the command prints goes into this file}
     boolean printsInto(Path file) {
         try {
-            return files.access(() ->
-                    Files.isSameFile(Path.of("/proc", Long.toString(pid()), "fd", "1"), file));
+            // The job's user may be unable to reach the file by its name.
+            Object wanted = Files.getAttribute(file, "fileKey");
+            Path output = Path.of("/proc", Long.toString(pid()), "fd", "1");
+            return files.access(() -> wanted.equals(Files.getAttribute(output, "fileKey")));
         } catch (IOException closed) {
             return false;
         }

@@ -39,7 +39,7 @@ final class CommandShim {
             fi
             ask=$STOKER_ASKS/$$
             if [ "$name $1" != "srun --stoker-asked" ]; then
-                rm -rf "$ask/words" "$ask" "$ask.new"
+                [ ! -e "$ask" ] && [ ! -e "$ask.new" ] || rm -rf "$ask/words" "$ask" "$ask.new"
                 mkdir -m 700 "$ask.new" || exit 1
                 { printf SLURM_UMASK=; umask; printf '\\0'; cat /proc/$$/environ; } > "$ask.new/environment"
                 umask 077
@@ -81,7 +81,7 @@ final class CommandShim {
                 stream) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; exec cat <&9 > "$ask/in" 7> "$ask/opened") & feed=$! ;;
                 spool) (exec >/dev/null 2>&1 3>&- 4<&- 5<&- 6>&- 8>&-; spool 7<>"$ask/in") & feed=$! ;;
               esac
-              rm -f "$ask/shown"
+              [ ! -e "$ask/shown" ] || rm -f "$ask/shown"
               if [ "$word" = end ] && [ "$name" = srun ]; then
                 # What has been written is shown; a process that left its step may keep its output open.
                 exec 6>&- 8>&-

@@ -2,6 +2,7 @@ package io.stoker.agent.slurm;
 
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.RankGuard;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
@@ -233,6 +234,8 @@ final class JobCommands {
             ask.end(0, line.about(), "");
         } else if (line.text("mpi").orElse("").equals("list")) {
             ask.end(0, MpiTypes.LIST, "");
+        } else if (RankGuard.isInRank(ask.environment())) {
+            throw new Misuse(RankGuard.MESSAGE);
         } else if (script.rank() != 0) {
             throw new Misuse(
                     "steps are started from the node of the batch script, not from others");

@@ -5,16 +5,25 @@ import io.stoker.protocol.proto.StepStart;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.MpiTypes;
 import io.stoker.spec.sbatch.SrunOptions;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Chooses the MPI type of a step: by `--mpi`, else `SLURM_MPI_TYPE`, else the node's `mpiDefault`,
-/// else by its program.
+/// Chooses the MPI type of a step: by `--mpi`, else `SLURM_MPI_TYPE`, else the node's `mpiDefault`.
+/// Without any, MPI fails to start in a step of several tasks, where each would be rank 0 of 1.
 final class MpiChoice {
     static final String TIMEOUT = "SLURM_PMIX_TIMEOUT";
+
+    /// Open MPI fails on a namespace without a rank. A PMIx server replaces the value, also that of
+    /// an `mpirun` inside a task. MPICH refuses to choose between two protocols. The script's own
+    /// values follow, and win.
+    private static final List<String> UNTIL_PMIX_IS_SERVED =
+            List.of("PMIX_NAMESPACE=no-mpi-server", "MPIR_CVAR_PMI_VERSION=1");
+
+    /// MPICH prints this host, unless `mpiexec` has given it `PMI_FD`. The spaces keep it from DNS.
+    /// PyTorch, Lightning and Accelerate read none of these three variables.
+    private static final String NO_PMI = "PMI_PORT=the MPI server; add --mpi=auto to srun:1";
 
     private MpiChoice() {}
 
@@ -28,15 +37,11 @@ final class MpiChoice {
         if (asked.map("none"::equals).orElse(request.taskCount() == 1)) {
             return part;
         }
-        MpiPrograms.Use use =
-                new MpiPrograms(
-                                Path.of("/proc", Long.toString(ask.pid()), "root"),
-                                ask.directory().resolve(request.directory().orElse("")),
-                                ask.environment().getOrDefault("PATH", ""),
-                                ask.files())
-                        .use(line.argv());
-        if (asked.isEmpty() && use == MpiPrograms.Use.NONE) {
-            return part;
+        if (asked.isEmpty()) {
+            return part.toBuilder()
+                    .addAllEnvironment(UNTIL_PMIX_IS_SERVED)
+                    .addEnvironment(NO_PMI)
+                    .build();
         }
         String timeout = ask.environment().getOrDefault(TIMEOUT, "1");
         if (!timeout.matches("[1-9]\\d{0,7}")) {
@@ -46,8 +51,7 @@ final class MpiChoice {
         }
         StepMpi.Builder mpi =
                 StepMpi.newBuilder()
-                        .setType(asked.orElse("auto"))
-                        .setLinked(use == MpiPrograms.Use.CERTAIN)
+                        .setType(asked.get())
                         .addAllNodes(Collections.nCopies(request.taskCount(), 0));
         request.tasks()
                 .forEach((worker, tasks) -> {
@@ -56,9 +60,7 @@ final class MpiChoice {
                 });
         StepStart.Builder all = part.toBuilder().setMpi(mpi);
         if (mpi.getType().equals("auto")) {
-            // MPICH refuses to choose between two protocols. The script's own value follows, and
-            // wins.
-            all.addEnvironment("MPIR_CVAR_PMI_VERSION=1");
+            all.addAllEnvironment(UNTIL_PMIX_IS_SERVED);
         }
         return all.build();
     }

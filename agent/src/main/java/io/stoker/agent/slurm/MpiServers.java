@@ -111,7 +111,6 @@ final class MpiServers {
                 mpi.getHostsList(),
                 mpi.getNodesList(),
                 mpi.getNodes(order.getTasks(0)),
-                mpi.getLinked(),
                 !order.getGoOn(),
                 seconds.orElse(contained ? LONG_SECONDS : START_SECONDS),
                 seconds.orElse(LONG_SECONDS),

@@ -2,13 +2,16 @@ package io.stoker.agent.slurm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.RankGuard;
 import io.stoker.agent.process.ProcessWorkers;
+import io.stoker.agent.workdir.Notifier;
 import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,6 +49,10 @@ public final class SlurmDesk implements AutoCloseable {
             ScheduledExecutorService timer)
             throws IOException {
         CommandShim.install(tools.resolve("slurm"));
+        Path guards = Files.createDirectories(tools.resolve(RankGuard.FOLDER));
+        for (String name : RankGuard.PROGRAMS) {
+            Notifier.install(guards, name, RankGuard.program(name));
+        }
         var requests = new AtomicLong(System.currentTimeMillis() * 1_000);
         this.workers = workers;
         this.factory =

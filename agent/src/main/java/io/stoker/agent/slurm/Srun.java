@@ -255,7 +255,7 @@ final class Srun {
                 job.containsKey("STOKER_RELAY_STEPS")
                         || !ask.printsInto(
                                 processes
-                                        .log(script)
+                                        .logInput(script)
                                         .orElseThrow(
                                                 () -> new IOException("the worker has ended")));
         StepPlan plan = StepPlan.of(ask, request, number(), hosts, graceMillis, relayed, common);

@@ -43,7 +43,7 @@ final class StepHost {
                             [ -z "$STOKER_ERROR" ] || exec 2>>"$(printf %b "$STOKER_ERROR")"
                             [ -z "$STOKER_INPUT" ] || exec <"$(printf %b "$STOKER_INPUT")"
                             unset STOKER_INPUT STOKER_OUTPUT STOKER_ERROR
-                            exec "$@"
+                            exec "$@" 5>&- 6>&-
                             """,
                     "srun");
 

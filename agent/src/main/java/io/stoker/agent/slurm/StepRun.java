@@ -1,6 +1,7 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.mpi.MpiStep;
 import io.stoker.agent.os.Signals;
 import io.stoker.model.text.HostList;
 import io.stoker.protocol.gang.PackedSteps;
@@ -383,6 +384,10 @@ final class StepRun {
         part.code = code;
         if (code == 0 || failed) {
             return;
+        }
+        if (code == MpiStep.NO_PMIX_CODE && message.isEmpty() && !part.order.hasMpi()) {
+            // Open MPI's own message does not name the option.
+            message = "Exited with exit code %d; an MPI program needs --mpi=auto".formatted(code);
         }
         ask.show(
                 "",

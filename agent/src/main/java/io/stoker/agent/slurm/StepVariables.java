@@ -3,6 +3,7 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.FilePattern;
 import io.stoker.agent.launch.OwnName;
+import io.stoker.agent.launch.RankGuard;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.process.StepProcesses;
 import io.stoker.agent.setup.DownloadCaches;
@@ -167,6 +168,7 @@ final class StepVariables {
         if (!List.of(path.split(":")).contains(tools)) {
             all.put("PATH", tools + ":" + path);
         }
+        RankGuard.addTo(all, Path.of(tools));
         PythonPackage.addTo(all, Path.of(tools));
         return all;
     }
@@ -225,8 +227,11 @@ final class StepVariables {
                                 ? escaped(folder.resolve(StepProcesses.INPUT).toString())
                                 : file(part.getInputFile(), fields));
             }
-            own.put("STOKER_OUTPUT", file(part.getOutput(), fields));
-            own.put("STOKER_ERROR", file(part.getError(), fields));
+            String output = file(part.getOutput(), fields);
+            String error = file(part.getError(), fields);
+            own.put("STOKER_OUTPUT", output);
+            // One pipe for both keeps their order.
+            own.put("STOKER_ERROR", error.equals(output) ? "" : error);
             tasks.put(part.getTasks(i), own);
         }
         return tasks;

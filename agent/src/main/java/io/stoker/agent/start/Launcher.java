@@ -194,6 +194,16 @@ public final class Launcher {
         return enclosure.confine(enclosure.user(worker), mounts(worker), command).words();
     }
 
+    /// {@return the same with fewer programs, where that is possible}
+    ///
+    /// @param underShim puts a shim in front of a command
+    public Optional<Enclosure.Shortcut> shortcut(
+            WorkerDirectory worker, WorkerCommand command, UnaryOperator<List<String>> underShim)
+            throws IOException {
+        Enclosure enclosure = node.enclosure();
+        return enclosure.shortcut(enclosure.user(worker), mounts(worker), command, underShim);
+    }
+
     private List<Bind> mounts(WorkerDirectory worker) {
         return steps.stream().flatMap(step -> step.mounts(worker).stream()).toList();
     }

@@ -57,8 +57,16 @@ final class NetworkSteps {
         public void setUp(Launch launch) throws IOException {
             launch.waitsFor(launch.directory.gang());
             NoticeFile.advise(launch.directory, launch.checkpointIntervalMillis());
-            gangs.know(launch.key, launch.order.gang());
+            if (mayChange(launch.order)) {
+                gangs.know(launch.key, launch.order.gang());
+            }
             gangs.write(launch.key);
+        }
+
+        private static boolean mayChange(Order.StartWorker order) {
+            return order.spec().places() > 1
+                    || order.spec().elastic().active()
+                    || !order.gang().membership().peers().isEmpty();
         }
 
         @Override

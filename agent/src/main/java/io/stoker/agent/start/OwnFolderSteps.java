@@ -14,6 +14,7 @@ import io.stoker.model.interactive.Streams;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -56,9 +57,8 @@ final class OwnFolderSteps {
         @Override
         public void setUp(Launch launch) throws IOException {
             Order.StartWorker order = launch.order;
-            if (!order.joinsSurvivors() && order.gang().rankOf(launch.key.rank()) == 0) {
-                pipes.create(launch.key, Streams.of(launch.job().labels()));
-            }
+            boolean first = !order.joinsSurvivors() && order.gang().rankOf(launch.key.rank()) == 0;
+            pipes.create(launch.key, Streams.of(first ? launch.job().labels() : Map.of()));
         }
 
         @Override

@@ -6,6 +6,8 @@ import io.stoker.agent.launch.CallerShell;
 import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.launch.WorkerCommand;
+import io.stoker.agent.logs.LogFile;
+import io.stoker.agent.pipe.LogPipes;
 import io.stoker.agent.result.PartFolder;
 import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.sandbox.ApiToken;
@@ -30,6 +32,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.gang.MpiJob;
+import io.stoker.model.route.EngineKey;
 import io.stoker.model.worker.Order;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +87,7 @@ final class ProgramSteps {
             WorkerDirectory directory = launch.directory;
             launch.waitsFor(launch.work);
             Path text = directory.path().resolve(PrivateText.FILE);
+            hideEngineKey(launch);
             Workload workload = launch.job().workload();
             if (MpiJob.is(launch.job()) && workload instanceof Workload.Script script) {
                 // These arguments are the command that `srun` starts on every worker.
@@ -117,6 +121,20 @@ final class ProgramSteps {
             }
             WindowsScripts.requireNone(
                     launch.job(), launch.work, enclosure, launch.user, launch::waitsFor);
+        }
+
+        private static void hideEngineKey(Launch launch) throws IOException {
+            if (!launch.job().labels().containsKey(EngineKey.LABEL)) {
+                return;
+            }
+            Path file = launch.directory.path().resolve("engine-key.yaml");
+            Optional<EngineKey.InFile> moved =
+                    EngineKey.inFile(launch.job(), launch.command.words(), file.toString());
+            if (moved.isPresent()) {
+                List<String> words = moved.get().words();
+                new PrivateText(words, Optional.of(moved.get().text())).write(file, launch.user);
+                launch.command = WorkerCommand.of(words);
+            }
         }
     }
 
@@ -234,14 +252,13 @@ final class ProgramSteps {
 
         @Override
         public void setUp(Launch launch) throws IOException {
-            launch.command =
-                    OutputFile.copier(launch.order, node, launch.directory.log())
-                            .map(launch.command::after)
-                            .orElse(launch.command);
             List<Path> files =
                     OutputFile.files(launch.order, node).stream()
                             .map(launch.work::resolve)
                             .toList();
+            if (!files.isEmpty()) {
+                copy(launch, files.size() == 1);
+            }
             List<Path> chosen = new ArrayList<>(files);
             List<Path> results = new ArrayList<>();
             (launch.sharedCheckpoints().isEmpty() ? results : chosen).add(launch.checkpoints);
@@ -263,6 +280,20 @@ final class ProgramSteps {
                 launch.probe(file);
             }
             new OutputCopy(launch.directory).goesTo(files.getLast());
+        }
+
+        /// A program that follows a log would repeat its text whenever the log shrinks.
+        private void copy(Launch launch, boolean oneFile) throws IOException {
+            Optional<Path> flushed = Optional.empty();
+            if (oneFile && new LogFile(launch.directory.path()).keepsOffsets()) {
+                var pipes = new LogPipes(launch.directory);
+                pipes.createFlushed();
+                flushed = Optional.of(pipes.flushed());
+            }
+            launch.command =
+                    OutputFile.copier(launch.order, node, launch.directory.log(), flushed)
+                            .map(launch.command::after)
+                            .orElse(launch.command);
         }
     }
 

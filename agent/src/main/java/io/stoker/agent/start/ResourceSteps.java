@@ -3,7 +3,6 @@ package io.stoker.agent.start;
 import io.stoker.agent.cgroup.Limits;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.device.NodeDevices;
-import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.sandbox.Bind;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.PrivateShm;
@@ -60,6 +59,7 @@ final class ResourceSteps {
                             launch.order,
                             launch.directory,
                             JobUser.filesOf(launch.user),
+                            node.enclosure().slotOwner(launch.job(), launch.user),
                             launch.variables,
                             needed);
         }
@@ -71,7 +71,7 @@ final class ResourceSteps {
 
         @Override
         public void cleanUp(WorkerKey key, WorkerDirectory worker) {
-            new ShmFolder(worker.path()).leave();
+            node.enclosure().shm().release(worker);
         }
     }
 

@@ -6,11 +6,9 @@ import io.stoker.agent.os.Pty;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.process.WorkerAccess;
-import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Frames.Type;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// The client's first frame has the words: `TERM` or nothing, rows, columns, `holds` or nothing,
 /// and the command. With `holds`, the exit code goes to the input of the job, which ends with it.
+/// That happens when the client closes, because no client can connect to a job that has ended.
 record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable used) {
 
     private static final int HANG_UP = 1;
@@ -49,19 +48,17 @@ record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable 
         void run() throws IOException;
     }
 
-    void run() throws IOException {
-        List<String> words = frames.read().words();
+    void run(List<String> words) throws IOException {
         List<String> argv = words.subList(COMMAND, words.size());
         Optional<OutputStream> job =
                 words.get(3).isEmpty() ? Optional.empty() : workers.pipes().claimInput(key);
-        frames.onClose(() ->
-                job.ifPresent(
-                        input -> new Duplex(InputStream.nullInputStream(), input, input).close()));
+        var code = new CompletableFuture<String>();
+        job.ifPresent(input -> frames.onClose(() -> endJob(input, code.getNow(""))));
         used.run();
         Started started = words.getFirst().isEmpty() ? withPipes(argv) : withTerminal(words, argv);
         AtomicBoolean connected = new AtomicBoolean(true);
         frames.onClose(() -> connected.set(false));
-        background(() -> finish(started, connected, job));
+        background(() -> finish(started, connected, code));
         while (true) {
             Frames.Frame frame = frames.read();
             used.run();
@@ -69,7 +66,18 @@ record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable 
         }
     }
 
-    private void finish(Started started, AtomicBoolean connected, Optional<OutputStream> job)
+    /// @param code empty if the command had not ended
+    private static void endJob(OutputStream job, String code) {
+        try (job) {
+            if (!code.isEmpty()) {
+                job.write((code + "\n").getBytes(StandardCharsets.US_ASCII));
+            }
+        } catch (IOException ended) {
+            // The job has ended for another reason.
+        }
+    }
+
+    private void finish(Started started, AtomicBoolean connected, CompletableFuture<String> code)
             throws IOException {
         try {
             while (!ended(started, POLL_MILLIS)) {
@@ -93,11 +101,8 @@ record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable 
         } catch (InterruptedException closing) {
             hangUp(started);
         }
-        String code = started.code().join().toString();
-        if (job.isPresent() && connected.get()) {
-            job.get().write((code + "\n").getBytes(StandardCharsets.US_ASCII));
-        }
-        frames.write(Type.EXIT, code);
+        code.complete(started.code().join().toString());
+        frames.write(Type.EXIT, code.join());
     }
 
     private static boolean ended(Started started, long millis) {

@@ -34,6 +34,7 @@ public final class TunnelDesk implements AutoCloseable {
     private final ResultDesk results;
     private final IdleWatch idle;
     private final Listeners listeners;
+    private final ExecSessions commands;
     private final Set<Frames> open = ConcurrentHashMap.newKeySet();
     private final Set<ByteString> served = ConcurrentHashMap.newKeySet();
 
@@ -46,6 +47,7 @@ public final class TunnelDesk implements AutoCloseable {
             Consumer<WorkerKey> endIdle) {
         this.workers = workers;
         this.results = results;
+        this.commands = new ExecSessions(workers);
         this.listeners = new Listeners(key -> workers.processes(key), System::nanoTime);
         this.idle = new IdleWatch(workers, meters, endIdle);
         Periodic.schedule(timer, idle::look, 1, 1, TimeUnit.SECONDS);
@@ -80,7 +82,7 @@ public final class TunnelDesk implements AutoCloseable {
         Runnable used = () -> idle.used(key);
         try {
             switch (request.getKind()) {
-                case "exec" -> new ExecSession(workers, key, frames, used).run();
+                case "exec" -> commands.serve(key, frames, used);
                 case "stacks" -> {
                     for (PythonStacks.Stack one : workers.stacks(key)) {
                         frames.write(
@@ -133,6 +135,7 @@ public final class TunnelDesk implements AutoCloseable {
 
     @Override
     public void close() {
+        commands.close();
         List.copyOf(open).forEach(Frames::close);
     }
 

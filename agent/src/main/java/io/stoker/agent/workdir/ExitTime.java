@@ -17,6 +17,9 @@ public record ExitTime(WorkerDirectory directory) {
 
     /// Does nothing if the time is known already.
     public void record(long agoMillis) {
+        if (Files.exists(file())) {
+            return;
+        }
         try {
             String text = BOOT_ID + " " + (uptimeSeconds() - agoMillis / 1_000.0) + "\n";
             Files.writeString(file(), text, StandardOpenOption.CREATE_NEW);

@@ -32,7 +32,8 @@ public final class Notifier {
               membership) exec cat "$STOKER_GANG_FILE" ;;
               wait-membership)
                 known=$2
-                [ $# -gt 1 ] || read -r known < "$STOKER_GANG_FILE.known"
+                # A worker whose gang cannot change has no such file.
+                [ $# -gt 1 ] || read -r known 2>/dev/null < "$STOKER_GANG_FILE.known" || read -r known < "$STOKER_GANG_FILE"
                 read -r gang < "$STOKER_GANG_FILE" || exit 1
                 while [ "$gang" = "$known" ]; do
                   sleep 0.5

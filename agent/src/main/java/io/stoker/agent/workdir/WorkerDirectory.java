@@ -10,6 +10,7 @@ import io.stoker.agent.os.ShellTimes;
 import io.stoker.agent.os.Trees;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.SmallFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// One worker's directory: what the agent must find again after its own death.
 ///
@@ -35,7 +37,8 @@ import java.util.function.Function;
 /// | `device-access`, `mps` | agent | its devices and MPS daemon: see `agent.device` |
 /// | `pid` | shim | the shim's line of `/proc/self/stat` |
 /// | `starting` | agent, worker | whether the program is yet to run: see [StartMarker] |
-/// | `stdout.log` | worker | stdout and stderr |
+/// | `stdout.log` | shim | stdout and stderr |
+/// | `copy/`, `flushed` | agent, worker | the pipes that lead there: see `agent.pipe` |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
 /// | `stdin/`, `pipes/` | agent, shim | the streams of an attached client: see `agent.pipe` |
 /// | `exit` | shim | the exit code and a line end |
@@ -47,6 +50,7 @@ import java.util.function.Function;
 /// | `promised` | agent | what it must leave in its job's output directory: see [OutputPromise] |
 /// | `results`, `sync-failed` | agent | what is synced at its success: see [ResultSync] |
 /// | `replica` | agent | port and probes of a service's replica: see `agent.probe` |
+/// | `engine-key.yaml` | agent | a replica's key, if its engine reads that from a file |
 /// | `stopped` | agent, before it signals | the cause of the stop |
 /// | `notice` | agent | what is asked of it: a checkpoint, or its end |
 /// | `notify`, `progress` | worker | what it says about itself |
@@ -134,13 +138,9 @@ public record WorkerDirectory(Path path) {
             Files.createFile(notifications());
             Files.writeString(progress(), "{}\n");
         }
-        var all =
-                new ArrayList<>(
-                        List.of(work(), temporary(), notifications(), progress(), knownGang()));
+        var all = new ArrayList<>(List.of(work(), temporary(), notifications(), progress()));
         all.add(Files.write(new StartMarker(this).file(), new byte[0], StandardOpenOption.CREATE));
-        if (Files.exists(resumed())) {
-            all.add(resumed());
-        }
+        Stream.of(knownGang(), resumed()).filter(Files::exists).forEach(all::add);
         return all;
     }
 
@@ -215,11 +215,10 @@ public record WorkerDirectory(Path path) {
 
     /// {@return the directories of all steps so far}
     public List<WorkerDirectory> steps() {
-        try (var entries = Files.list(path.resolve("steps"))) {
-            return entries.map(WorkerDirectory::new).toList();
-        } catch (IOException none) {
-            return List.of();
-        }
+        File[] entries = path.resolve("steps").toFile().listFiles();
+        return entries == null
+                ? List.of()
+                : Stream.of(entries).map(one -> new WorkerDirectory(one.toPath())).toList();
     }
 
     /// {@return the account that the worker runs as; empty for the agent's own}

@@ -8,6 +8,7 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.checkpoint.CheckpointReport;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;
@@ -95,6 +96,21 @@ class CheckpointKeeperTest {
         save(6, Files.writeString(own.resolve("honest"), "weights"));
 
         assertThat(firstKept().getStep()).isEqualTo(6);
+    }
+
+    @Test
+    void tellsTheWorkersLogOfACheckpointThatIsNotKept() throws Exception {
+        var worker = WorkerDirectory.of(directory.resolve("workers"), WORKER);
+        Files.createDirectories(worker.path());
+
+        save(5, own.resolve("deleted"));
+        save(6, Files.writeString(own.resolve("model"), "weights"));
+
+        assertThat(firstKept().getStep()).isEqualTo(6);
+        assertThat(Files.readAllLines(worker.log()))
+                .singleElement()
+                .asString()
+                .startsWith("stoker: the checkpoint deleted is not kept");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -258,6 +259,29 @@ class KernelLogTest {
                 assertThat(codes.poll(30, TimeUnit.SECONDS)).isEqualTo(code);
             }
         }
+    }
+
+    @Test
+    void hasSavedItsCursorWhenItIsClosedDuringASlowStep(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("kern.log"), "");
+        Path cursor = directory.resolve("cursor");
+        CompletableFuture<Void> reading = new CompletableFuture<>();
+        try (KernelLog log =
+                new KernelLog(
+                        file,
+                        cursor,
+                        0,
+                        (_, _) -> {
+                            reading.complete(null);
+                            new CompletableFuture<>()
+                                    .completeOnTimeout(null, 1_500, TimeUnit.MILLISECONDS)
+                                    .join();
+                        })) {
+            log.start();
+            Files.writeString(file, XID + "1, x\n", StandardOpenOption.APPEND);
+            reading.get(30, TimeUnit.SECONDS);
+        }
+        assertThat(Files.readString(cursor)).startsWith(Files.size(file) + " ");
     }
 
     private static void readAsAgent(InputStream log, Consumer<Incident> found) throws IOException {

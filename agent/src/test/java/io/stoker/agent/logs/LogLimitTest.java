@@ -92,23 +92,24 @@ class LogLimitTest {
     }
 
     @Test
-    void beginsAnewWhereTheDiskKnowsNoHoles() throws IOException {
+    void keepsBothEndsWhereTheDiskKnowsNoHoles() throws IOException {
         var kept = new LogKeeper.Kept(log, new LogLimit(MOST_BYTES, (_, _, _) -> false));
         try (OutputStream worker =
                 Files.newOutputStream(
                         log.text(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            print(worker, 0, 200_000);
-            kept.look();
-            print(worker, 200_000, 200_001);
-            kept.look();
+            for (int part = 0; part < 8; part++) {
+                print(worker, part * 50_000, (part + 1) * 50_000);
+                kept.look();
+            }
+            print(worker, 400_000, 400_001);
         }
 
-        assertThat(everything())
-                .hasSize(2)
-                .first()
-                .asString()
-                .startsWith("stoker: 2.5 MiB of output were dropped here");
-        assertThat(everything().getLast()).isEqualTo("line 0200000");
+        List<String> lines = everything();
+        assertThat(lines).filteredOn(line -> !line.matches("line \\d{7}")).hasSize(1);
+        assertThat(lines.getFirst()).isEqualTo("line 0000000");
+        assertThat(lines.get(lines.size() - 40_001)).isEqualTo("line 0360000");
+        assertThat(lines.getLast()).isEqualTo("line 0400000");
+        assertThat(Files.size(log.text())).isLessThan(MOST_BYTES);
     }
 
     @Test

@@ -13,16 +13,7 @@ import org.junit.jupiter.api.Test;
 class CoordinatorTest {
     private final MpiStep step =
             new MpiStep(
-                    "1.0",
-                    "auto",
-                    List.of("a", "b"),
-                    List.of(0, 1, 0),
-                    0,
-                    true,
-                    false,
-                    10,
-                    100,
-                    false);
+                    "1.0", "auto", List.of("a", "b"), List.of(0, 1, 0), 0, false, 10, 100, false);
     private final Coordinator coordinator = new Coordinator(step);
     private final List<Message> toA = new ArrayList<>();
     private final List<Message> toB = new ArrayList<>();
@@ -93,10 +84,10 @@ class CoordinatorTest {
     }
 
     @Test
-    void separateCopiesForLackOfLibpmixAreNoSuccess() {
+    void namesTheMissingLibpmixWhenOpenMpiFailsToStart() {
         coordinator.join(1, "found no libpmix", toB::add);
-        report(Kind.EXITED, 0, 0, 1, 2);
+        report(Kind.EXITED, MpiStep.NO_PMIX_CODE, 1);
 
-        assertThat(endAt(0)).startsWith("1 ").endsWith("b: found no libpmix");
+        assertThat(endAt(0)).startsWith("14 ").endsWith("b: found no libpmix");
     }
 }

@@ -34,7 +34,6 @@ class FenceTreeTest {
                     Collections.nCopies(NODES, "n"),
                     IntStream.range(0, NODES).boxed().toList(),
                     0,
-                    true,
                     false,
                     10,
                     100,

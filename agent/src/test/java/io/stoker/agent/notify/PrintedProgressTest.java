@@ -44,6 +44,14 @@ class PrintedProgressTest {
                     `\033[31mstep: 7 \033[32mloss:  8.5\033[39m`      ; loss=8.5
                     step 250: train loss 1.5, val loss 2.5            ; loss=1.5 val_loss=2.5
                     step 5 loss: 1, valid loss: 2, lr: 3              ; loss=1.0 val_loss=2.0 lr=3.0
+                    step 9 loss nan lr=1                              ; loss=NaN lr=1.0
+                    step 9 loss -nan                                  ; loss=NaN
+                    step 9 loss inf                                   ; loss=Infinity
+                    {"loss": -Infinity}                               ; loss=-Infinity
+                    step 9 loss -0.5                                  ; loss=-0.5
+                    step 9 loss 1e+30                                 ; loss=1.0E30
+                    loss=100000000000000000000.0000                   ; loss=1.0E20
+                    step 9 loss information lr=1                      ; lr=1.0
                     val loss: 2 train loss: 1                         ; val_loss=2.0 loss=1.0
                     [eval] step 100 loss=2 acc=3                      ; eval_loss=2.0 eval_acc=3.0
                     Test set: Average loss: 0.5                       ; test_loss=0.5

@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.array.Search;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 @Doc("A job file with its defaults filled in. Resources are per worker.")
 @SchemaName("JobSpec")
+@RecordBuilder
 public record JobSpecification(
         @Doc("`training`, `batch` or `service`") String kind,
         @Doc("`real` or `simulated`") String realm,
@@ -73,7 +75,10 @@ public record JobSpecification(
         @Doc("the versions of named results that it reads, by their keys")
                 Map<String, String> namedInputs,
         @Doc("the name under which its result is saved") @Nullable String result,
-        @Nullable Search search) {
+        @Nullable Search search,
+        @Doc("true for `inputs: none`") @Omitted @Nullable Boolean noInputs,
+        @Doc("in a service or schedule; a job has them in `metadata`") @Omitted
+                @Nullable Map<String, String> labels) {
 
     public record WholeNodes(boolean gpus, long memoryPerCpuMib, long memoryPerGpuMib) {}
 

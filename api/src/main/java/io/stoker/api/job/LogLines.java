@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 @Doc(
         "Log lines of several ranks in the order of time. Ask again with `cursor` "
                 + "while `more` is true, and with `Stoker-Wait-Millis` to follow. `Accept: "
-                + "text/plain` gives text. With `Stoker-Lines: joined`, one item may hold "
-                + "several lines of one rank and time, with line ends between them.")
+                + "text/plain` gives text.")
+@RecordBuilder
 public record LogLines(
         String apiVersion,
         String kind,
@@ -22,19 +23,16 @@ public record LogLines(
         int ranks,
         String cursor,
         boolean more,
-        @Doc("with `Stoker-Wait-Millis`: whether this page ends the attempt's log for good")
+        @Doc(
+                        "with `Stoker-Wait-Millis`, and in `LogPages`: whether this page ends the attempt's log for good")
                 @Omitted
                 @Nullable Boolean complete,
-        @Doc("the job's, once the log is complete") @Omitted @Nullable JobStatus status,
-        @Doc("with `Stoker-Wait-Millis`: whether `log-changes` will report the next output")
+        @Doc("with `Stoker-Wait-Millis`: the job's, once the log is complete") @Omitted
+                @Nullable JobStatus status,
+        @Doc(
+                        "with `Stoker-Wait-Millis`, and in `LogPages` with `follow`: whether `log-changes` will report the next output")
                 @Omitted
                 @Nullable Boolean watched) {
-
-    /// With the value [#JOINED] it asks for few large items. Controllers before 0.6.0 ignore a
-    /// header, but would refuse a query parameter.
-    public static final String HEADER = "Stoker-Lines";
-
-    public static final String JOINED = "joined";
 
     public record Line(
             int rank,

@@ -23,12 +23,18 @@ public record InferenceService(
         Status status,
         @Doc("in the reply to a submission: whether a service of this name existed") @Omitted
                 @Nullable Boolean replaced,
+        @Doc("in the reply to a submission: true if the service was already as submitted") @Omitted
+                @Nullable Boolean unchanged,
         @Omitted @Nullable Boolean dryRun,
         @Doc("in the reply to a submission: what will not work as written") @Omitted
                 @Nullable List<String> warnings) {
 
     public InferenceService withWarnings(List<String> all) {
         return InferenceServiceBuilder.builder(this).warnings(all.isEmpty() ? null : all).build();
+    }
+
+    public InferenceService withUnchanged(boolean value) {
+        return InferenceServiceBuilder.builder(this).unchanged(value ? true : null).build();
     }
 
     public record Spec(
@@ -73,7 +79,9 @@ public record InferenceService(
             double idleTimeoutSeconds,
             long maxBodyBytes,
             List<String> models,
-            @Nullable RoutingOptions options) {}
+            @Nullable RoutingOptions options,
+            @Doc("a variable's name or `none`, never the key") @Omitted @Nullable String engineKey,
+            @Omitted @Nullable List<String> adapters) {}
 
     public record Rollout(
             int surge,

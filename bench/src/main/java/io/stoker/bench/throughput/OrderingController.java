@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.stoker.model.JobSpec;
 import io.stoker.model.access.JobAccounts;
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.FromAgent;
@@ -71,6 +72,7 @@ final class OrderingController extends AgentsGrpc.AgentsImplBase implements Auto
                                 .setRegistered(
                                         Registered.newBuilder()
                                                 .setJobUser(JobAccounts.SHARED)
+                                                .setFeatureLevel(FeatureLevel.NEWEST)
                                                 .setNodeId(1)
                                                 .setLeaseMillis(LEASE_MILLIS)
                                                 .setHeartbeatMillis(HEARTBEAT_MILLIS))

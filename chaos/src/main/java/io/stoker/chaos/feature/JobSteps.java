@@ -85,42 +85,37 @@ final class JobSteps {
             case "submit", "schedule" -> submit(step);
             case "bulky" -> bulky(step);
             case "workflow" -> workflow(step);
-            case "cancel" -> change(ChangeJobs.Action.CANCEL, id, step);
-            case "force" -> change(ChangeJobs.Action.FORCE_CANCEL, id, step);
+            case "cancel" -> change(new Command.CancelJob(0, id, BY, ""), step);
+            case "force" -> change(new Command.ForceCancelJob(0, id, BY, ""), step);
             case "rerun" ->
-                    client.send(at -> new Command.ReopenJob(at, id, false, BY, true, choice(step)));
+                    change(new Command.ReopenJob(0, id, false, BY, true, choice(step)), step);
             case "reopen" ->
                     client.send(at ->
                             new Command.ReopenJob(at, id, false, BY, false, ResumeChoice.DEFAULT));
             case "amend" -> client.send(at -> amend(at, id, step));
-            case "requeue" ->
-                    client.send(at -> new Command.RequeueJob(at, id, BY, "", choice(step)));
-            case "priority" ->
-                    client.send(at -> new Command.SetPriority(at, id, step.number(2), BY));
+            case "requeue" -> change(new Command.RequeueJob(0, id, BY, "", choice(step)), step);
+            case "priority" -> change(new Command.SetPriority(0, id, step.number(2), BY), step);
             case "limit" ->
-                    update(id, OptionalLong.of(step.number(2) * Check.MINUTE), Optional.empty());
-            case "move" -> update(id, OptionalLong.empty(), Optional.of(step.word(2)));
-            case "scale" -> client.send(at -> new Command.ScaleJob(at, id, step.number(2), BY));
+                    update(
+                            id,
+                            OptionalLong.of(step.number(2) * Check.MINUTE),
+                            Optional.empty(),
+                            step);
+            case "move" -> update(id, OptionalLong.empty(), Optional.of(step.word(2)), step);
+            case "scale" -> change(new Command.ScaleJob(0, id, step.number(2), BY), step);
             case "hold" -> {
-                change(ChangeJobs.Action.HOLD, id, step);
-                client.after(step.number(2), () -> change(ChangeJobs.Action.RELEASE, id, step));
+                change(new Command.HoldJob(0, id, BY), step);
+                client.after(step.number(2), () -> change(new Command.ReleaseJob(0, id, BY), step));
             }
             case "save" ->
                     client.send(at ->
                             new Command.AskCheckpoint(
                                     at, id, SaveReason.REQUEST, at + Check.MINUTE, BY));
-            case "select" ->
-                    client.send(at ->
-                            new Command.SetNodeSelector(
-                                    at,
-                                    id,
-                                    step.word(2).equals("all") ? "" : step.word(2),
-                                    step.word(3),
-                                    BY));
+            case "select" -> select(id, step);
             case "reshape" -> pods(id).ifPresent(pods -> pods.reshape(file(step).spec()));
             case "pods-wait", "pods-preempt", "pods-protect", "pod-leaves", "pod-moves" ->
                     pods(id).ifPresent(pods -> pods.run(step));
-            case "depend" -> depend(id, id(step.word(2)));
+            case "depend" -> depend(id, id(step.word(2)), step);
             case "measure" -> measure(id, step.number(2));
             case "idle" -> new UseSteps(client).idle(step.number(1), step.number(2));
             case "grow" -> workers(name).forEach(new UseSteps(client)::fill);
@@ -138,8 +133,14 @@ final class JobSteps {
         }
     }
 
+    private void select(long id, Step step) {
+        String role = step.word(2).equals("all") ? "" : step.word(2);
+        change(new Command.SetNodeSelector(0, id, role, step.word(3), BY), step);
+    }
+
     /// At even seconds the job is part of a set, behind an unknown job and half of its tasks.
-    private void change(ChangeJobs.Action action, long id, Step step) {
+    private void change(Command change, Step step) {
+        long id = ChangeJobs.jobOf(change);
         int tasks =
                 Optional.ofNullable(client.state().jobs().get(id))
                         .flatMap(job -> job.spec().array())
@@ -148,18 +149,18 @@ final class JobSteps {
         List<Long> jobs = new ArrayList<>(List.of(UNKNOWN_JOB));
         IntStream.range(0, tasks).forEach(place -> jobs.add(ArrayTask.numberOf(id, place)));
         jobs.add(id);
-        var set = new ChangeJobs(cluster.now(), action, jobs, BY, "");
+        Command alone = ChangeJobs.copy(change, cluster.now(), id);
+        ChangeJobs set = ChangeJobs.of(alone, jobs);
         if (step.seconds() % 2 != 0 || !client.state().has(ClusterFeature.JOB_SETS)) {
-            client.send(_ -> set.part(id));
+            client.send(_ -> alone);
         } else if (client.send(_ -> set) instanceof Outcome.Done done
                 && !done.refused().containsKey(UNKNOWN_JOB)) {
             throw new Violation("refusal-lost: %s got %s".formatted(set, done));
         }
     }
 
-    private void update(long id, OptionalLong limitMillis, Optional<String> queue) {
-        client.send(
-                at -> new Command.UpdateJob(at, id, limitMillis, OptionalInt.empty(), queue, BY));
+    private void update(long id, OptionalLong limitMillis, Optional<String> queue, Step step) {
+        change(new Command.UpdateJob(0, id, limitMillis, OptionalInt.empty(), queue, BY), step);
     }
 
     private Optional<PodSteps> pods(long id) {
@@ -259,11 +260,12 @@ final class JobSteps {
         client.send(at -> new Command.SubmitWorkflow(at, workflow, Optional.empty()));
     }
 
-    private void depend(long id, long other) {
+    private void depend(long id, long other, Step step) {
         var condition = new DependencyRules.Condition(DependencyRules.Kind.AFTERANY, other, 0);
-        client.send(at ->
+        change(
                 new Command.SetDependencies(
-                        at, id, new DependencyRules(false, List.of(condition)), BY));
+                        0, id, new DependencyRules(false, List.of(condition)), BY),
+                step);
     }
 
     /// The job is requeued, because only a new attempt takes the measured size.

@@ -2,6 +2,8 @@ package io.stoker.chaos.feature;
 
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
+import io.stoker.model.command.ChangeJobs;
+import io.stoker.model.command.Command;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.generator.Draws;
 import io.stoker.model.result.JobResult;
@@ -33,11 +35,17 @@ record ResultSteps(Client client, Draws draws) {
             if (last || result.current().outcome() != RunResult.Outcome.OPEN) {
                 result.parts().distinct().forEach(part -> keep(result.jobId(), part, last));
                 if (last || draws.happens(0.02)) {
-                    client.send(
-                            at -> new ResultCommand.AcceptPartial(at, result.jobId(), Client.BY));
+                    change(new ResultCommand.AcceptPartial(0, result.jobId(), Client.BY));
                 }
             }
         }
+    }
+
+    /// For an even job id, the change is made twice in one set.
+    private void change(Command change) {
+        long id = ChangeJobs.jobOf(change);
+        Command alone = ChangeJobs.copy(change, client.cluster().now(), id);
+        client.send(_ -> id % 2 == 0 ? ChangeJobs.of(alone, List.of(id, id)) : alone);
     }
 
     private void report(Worker worker) {
@@ -70,9 +78,7 @@ record ResultSteps(Client client, Draws draws) {
         if (last || draws.happens(0.02)) {
             client.send(at -> new ResultCommand.AddPlace(at, jobId, part.id(), Place.STORE));
         } else if (draws.happens(0.05)) {
-            client.send(at ->
-                    new ResultCommand.DropPlace(
-                            at, jobId, part.id(), part.id().origin(), Client.BY));
+            change(new ResultCommand.DropPlace(0, jobId, part.id(), part.id().origin(), Client.BY));
         }
     }
 }

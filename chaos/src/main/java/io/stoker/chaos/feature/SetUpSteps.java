@@ -10,6 +10,7 @@ import io.stoker.model.capacity.Realm;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.simulator.shell.Scenario;
@@ -84,7 +85,7 @@ final class SetUpSteps {
 
     private static NodeSpec equip(NodeSpec node, Step step) {
         return switch (step.word(0)) {
-            case "pods-only" -> Capability.withPods(node);
+            case "pods-only" -> Capability.withPods(node, FeatureLevel.OLDEST_SERVED);
             // Kubernetes nodes have no MIG slices and no islands.
             case "kubernetes" ->
                     node.gpus().stream().anyMatch(GpuSpec::mig)

@@ -210,13 +210,12 @@ public final class ProgressOracle {
                         ? all
                         : all.excluding(NodeRules.asGuest(cluster.state(), job.spec()));
         return room.fits(job)
-                && (all == cluster || fitsAfterSlowestStop(room, job))
                 && new Quotas(room).allow(job.spec())
                 && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()) + claimedInQueue(job))
                 && quotas.unusableAllowed(job)
                 && queues.budgetSurelyAllows(job)
                 && !sharesLimitWithPromise(job)
-                && fitsBesideProtectedJobs(room, job);
+                && fitsBesideProtectedJobs(room, job, all != cluster);
     }
 
     /// A job that preempts must still end before a reservation if the slowest gang is its victim.
@@ -261,7 +260,7 @@ public final class ProgressOracle {
     }
 
     /// Only a job that cannot start keeps nodes, so two idle jobs never excuse each other.
-    private boolean fitsBesideProtectedJobs(Capacity room, Job job) {
+    private boolean fitsBesideProtectedJobs(Capacity room, Job job, boolean preempts) {
         if (policy.strict() && waitsForNodesAhead(job)) {
             return false;
         }
@@ -291,12 +290,16 @@ public final class ProgressOracle {
                 }
             }
         }
-        // A kept place also keeps its power, and a job that backfilling holds back preempts
-        // nothing.
-        boolean blocksElsewhere =
-                !cluster.state().powerBudgets().isEmpty()
-                        || room != cluster && !policy.backfill().equals("none");
-        return (kept.isEmpty() || !blocksElsewhere) && room.excluding(kept).fits(job);
+        Capacity rest = room.excluding(kept);
+        return (kept.isEmpty() || !blocksElsewhere(room))
+                && rest.fits(job)
+                && (!preempts || fitsAfterSlowestStop(rest, job));
+    }
+
+    /// A kept place also keeps its power, and a job that backfilling holds back preempts nothing.
+    private boolean blocksElsewhere(Capacity room) {
+        return !cluster.state().powerBudgets().isEmpty()
+                || room != cluster && !policy.backfill().equals("none");
     }
 
     /// {@return other queues' own nodes, if the job may not be a guest}

@@ -245,7 +245,7 @@ public enum Setting {
             "mpiDefault",
             "",
             Kind.TEXT,
-            "what srun without --mpi offers its tasks: pmix, pmi2, auto for both, or none; by default auto for a program that is seen to use MPI"),
+            "what srun without --mpi offers its tasks: pmix, pmi2, auto for both, or none; by default MPI fails to start in a step of several tasks"),
     PMIX_LIBRARY(
             "pmixLibrary",
             "",
@@ -428,7 +428,7 @@ public enum Setting {
             "oidc.domain",
             "",
             Kind.TEXT,
-            "domain whose verified addresses become account names; other addresses are then refused"),
+            "domain whose verified addresses become account names; other addresses are then refused. A grant to * needs it, or the word any for every account of the issuer"),
     OIDC_SCOPES(
             "oidc.scopes",
             "openid profile email offline_access",

@@ -1,6 +1,7 @@
 package io.stoker.cli.output;
 
 import io.stoker.api.cost.CostEstimate;
+import io.stoker.api.table.CellText;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +26,17 @@ public final class CostText {
                     ", %s in total for a run of %s"
                             .formatted(
                                     range(cost.minDollars(), total),
-                                    Spans.clock(seconds.longValue()));
+                                    CellText.clock(seconds.longValue()));
         }
         return Optional.of(
                 text
                         + (limit == null || limit.equals(total)
                                 ? "."
-                                : ", and " + Cells.dollars(limit) + " at its time limit."));
+                                : ", and " + CellText.dollars(limit) + " at its time limit."));
     }
 
     private static String range(@Nullable Double min, double max) {
-        return (min == null || min == max ? "" : Cells.dollars(min) + " to ") + Cells.dollars(max);
+        return (min == null || min == max ? "" : CellText.dollars(min) + " to ")
+                + CellText.dollars(max);
     }
 }

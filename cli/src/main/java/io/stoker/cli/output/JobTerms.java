@@ -3,6 +3,7 @@ package io.stoker.cli.output;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.api.job.JobStatus;
+import io.stoker.api.table.CellText;
 import io.stoker.model.text.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,20 +117,20 @@ public final class JobTerms {
         if (seconds == null) {
             return "none";
         }
-        String limit = Spans.age(seconds.longValue());
+        String limit = CellText.age(seconds.longValue());
         if (status.tasks() != null) {
             return limit + " for each task";
         }
         return status.state().equals("RUNNING")
                 ? limit
                         + ", "
-                        + Spans.age((long) Math.max(0, seconds - status.runSeconds()))
+                        + CellText.age((long) Math.max(0, seconds - status.runSeconds()))
                         + " left"
                 : limit;
     }
 
     private static String span(@Nullable Double seconds, String meaning) {
-        return seconds == null || seconds == 0 ? "" : Spans.age(seconds.longValue()) + meaning;
+        return seconds == null || seconds == 0 ? "" : CellText.age(seconds.longValue()) + meaning;
     }
 
     private static String cores(long milli) {

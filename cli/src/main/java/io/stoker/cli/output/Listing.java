@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -132,7 +131,11 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
 
         /// {@return the same column, which reads only these fields, such as `status.state`}
         public Column<T> from(String... paths) {
-            return new Column<>(title, right, wide, notable, place, paint, cell, List.of(paths));
+            return from(List.of(paths));
+        }
+
+        public Column<T> from(List<String> paths) {
+            return new Column<>(title, right, wide, notable, place, paint, cell, paths);
         }
 
         /// {@return the same column for rows that contain its items}
@@ -328,18 +331,13 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
                         .filter(column -> column.place() != Place.ONLY_TABLE)
                         .sorted(Comparator.comparing(column -> column.place() == Place.LAST_IN_CSV))
                         .toList();
-        List<String> titles = new ArrayList<>();
-        ordered.forEach(
-                column -> titles.add(CsvText.field(column.title().toLowerCase(Locale.ROOT))));
         if (header) {
-            session.out().println(String.join(",", titles));
+            session.out().println(CsvText.header(ordered, Column::title));
         }
         var lines = new StringBuilder();
         for (T item : items) {
-            for (int i = 0; i < ordered.size(); i++) {
-                lines.append(i == 0 ? "" : ",").append(CsvText.field(ordered.get(i).text(item)));
-            }
-            lines.append(System.lineSeparator());
+            lines.append(CsvText.row(ordered, column -> column.text(item)))
+                    .append(System.lineSeparator());
         }
         session.out().print(lines);
     }

@@ -1,9 +1,9 @@
 package io.stoker.cli.output;
 
+import io.stoker.api.table.CellText;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.TimeZone;
 
 /// This machine's time zone. `ZoneId.systemDefault()` first searches every jar for further zones,
@@ -19,7 +19,6 @@ public final class LocalZone {
 
     /// {@return what this machine's clock shows at an instant}
     public static LocalDateTime at(Instant instant) {
-        int millis = TimeZone.getDefault().getOffset(instant.getEpochSecond() * 1_000);
-        return LocalDateTime.ofInstant(instant, ZoneOffset.ofTotalSeconds(millis / 1_000));
+        return CellText.local(instant, TimeZone.getDefault());
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.client.Items;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.YamlWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
 
     @Override
     public void accept(Items<T> page) {
+        accept(page, List.of());
+    }
+
+    /// @param csv a header and rows, if the controller has written them in place of items
+    public void accept(Items<T> page, List<byte[]> csv) {
         List<Json> items = page.json().at("items").items();
         total = Math.max(total, page.total());
         if (!begun && !page.json().at("metadata.warning").text().isEmpty()) {
@@ -48,7 +54,7 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
                 }
                 rows.addAll(page.values());
             }
-            case CSV -> listing.csv(session, page.values(), !begun);
+            case CSV -> csv(page, csv);
             case JSON -> json(page.json(), items);
             case YAML -> yaml(page.json(), items);
             case JSONL -> items.forEach(item -> session.out().println(JsonWriter.line(item)));
@@ -63,6 +69,19 @@ public final class PagedListing<T> implements Consumer<Items<T>> {
         }
         shown += items.size();
         begun = true;
+    }
+
+    private void csv(Items<T> page, List<byte[]> written) {
+        if (written.isEmpty()) {
+            listing.csv(session, page.values(), !begun);
+            return;
+        }
+        var lines = new StringBuilder();
+        for (byte[] line : written.subList(begun ? 1 : 0, written.size())) {
+            lines.append(new String(line, StandardCharsets.UTF_8)).append(System.lineSeparator());
+        }
+        session.out().print(lines);
+        shown += written.size() - 1;
     }
 
     private void json(Json page, List<Json> items) {

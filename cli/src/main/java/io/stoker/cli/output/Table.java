@@ -57,13 +57,16 @@ public final class Table {
                     .append(pad(heading.title(), widths[i], heading.right(), last(i)));
         }
         out.println(ink.bold(line.toString()));
+        var lines = new StringBuilder();
         for (List<String> row : rows) {
-            print(out, row, widths, columns);
+            append(lines, row, widths, columns);
         }
+        // One write, which also keeps each colour's escape in one piece.
+        out.writeBytes(lines.toString().getBytes(out.charset()));
     }
 
-    private void print(PrintStream out, List<String> row, int[] widths, int columns) {
-        StringBuilder line = new StringBuilder();
+    private void append(StringBuilder lines, List<String> row, int[] widths, int columns) {
+        int begin = lines.length();
         int used = 0;
         for (int i = 0; i < widths.length; i++) {
             Heading heading = headings.get(i);
@@ -72,10 +75,13 @@ public final class Table {
             if (columns > 0 && last(i) && left > 8 && cell.length() > left) {
                 cell = cell.substring(0, left - 1) + "…";
             }
-            line.append(i == 0 ? "" : GAP).append(heading.paint().apply(cell));
+            lines.append(i == 0 ? "" : GAP).append(heading.paint().apply(cell));
             used += cell.length() + (i == 0 ? 0 : GAP.length());
         }
-        out.println(line.toString().stripTrailing());
+        while (lines.length() > begin && Character.isWhitespace(lines.charAt(lines.length() - 1))) {
+            lines.setLength(lines.length() - 1);
+        }
+        lines.append(System.lineSeparator());
     }
 
     private int[] widths() {
@@ -94,8 +100,11 @@ public final class Table {
     }
 
     private static String pad(String text, int width, boolean right, boolean last) {
-        String space = " ".repeat(Math.max(0, width - text.length()));
-        return right ? space + text : last ? text : text + space;
+        if (text.length() >= width || last && !right) {
+            return text;
+        }
+        String space = " ".repeat(width - text.length());
+        return right ? space.concat(text) : text.concat(space);
     }
 
     /// A name that a user chose must not move the cursor of whoever lists it.

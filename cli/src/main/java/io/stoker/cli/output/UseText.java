@@ -1,6 +1,7 @@
 package io.stoker.cli.output;
 
 import io.stoker.api.job.SizeRecommendation;
+import io.stoker.api.table.CellText;
 import java.util.ArrayList;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,6 @@ public final class UseText {
         double value = seconds == null ? 0 : seconds;
         return value < 10
                 ? String.format(Locale.ROOT, "%.1fs", value)
-                : Spans.age(Math.round(value));
+                : CellText.age(Math.round(value));
     }
 }

@@ -1,11 +1,11 @@
 package io.stoker.cli.verb;
 
 import io.stoker.api.explain.WaitReason;
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.output.Spans;
 import io.stoker.client.Reply;
 import io.stoker.client.Submission;
 import io.stoker.client.clusters.Choice;
@@ -56,7 +56,7 @@ final class AnyCluster {
         }
         WaitReason reason = offer.estimate().primary();
         return offer.delay()
-                        .map(delay -> "would start in about " + Spans.age(delay.toSeconds()))
+                        .map(delay -> "would start in about " + CellText.age(delay.toSeconds()))
                         .orElse("has no expected start")
                 + (reason == null ? "" : " (" + reason.message() + ")");
     }

@@ -99,13 +99,9 @@ public record JobNames(StokerClient client, Session session) {
 
     /// Runs an action for each job of the words, and goes on after one that fails.
     ///
-    /// @param action gets the id, and whether it is part of a range
+    /// @param prepare makes the action from all ids. It gets an id, and whether that is part of a
+    ///   range
     /// @return the exit code of the last failure; 0 without one
-    public int each(List<String> words, Match match, BiConsumer<String, Boolean> action) {
-        return together(words, match, _ -> action);
-    }
-
-    /// The same as [#each], with an action that is made from all ids.
     public int together(
             List<String> words,
             Match match,

@@ -17,6 +17,10 @@ public final class JobStates {
     }
 
     public static boolean ended(JobStatus status) {
-        return !LIVE.contains(status.state());
+        return ended(status.state());
+    }
+
+    public static boolean ended(String state) {
+        return !LIVE.contains(state);
     }
 }

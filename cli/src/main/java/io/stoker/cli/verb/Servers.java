@@ -11,6 +11,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Session;
 import io.stoker.client.StokerClient;
 import io.stoker.client.clusters.NamedCluster;
+import io.stoker.client.clusters.RenewingTransport;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
@@ -107,6 +108,18 @@ public final class Servers {
                                         : Optional.empty())
                         .through(proxies(uris, session))
                         .withSockets(session.caller()::newSocket);
+        if (target.signedIn().isPresent()) {
+            // A shell or a wait may outlast the token.
+            transport =
+                    new RenewingTransport(
+                            target.signedIn().get(),
+                            transport,
+                            (_, refused) ->
+                                    LocalSignIn.socket(target.settings(), session)
+                                            .flatMap(LocalSignIn::ask)
+                                            .flatMap(LocalSignIn::token)
+                                            .orElse(refused));
+        }
         return new StokerClient(new ServerClient(servers, strict(transport), session::say));
     }
 

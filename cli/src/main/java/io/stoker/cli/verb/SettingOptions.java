@@ -4,13 +4,16 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.client.RecordJson;
+import io.stoker.client.wire.ClientException;
 import io.stoker.model.setting.SettingRow;
+import io.stoker.model.setting.SettingTable;
 import io.stoker.model.setting.SettingUnit;
 import io.stoker.spec.document.BareNumbers;
 import io.stoker.spec.document.SettingText;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Turns the flags of a resource's settings into the body of a request.
@@ -63,6 +66,16 @@ public final class SettingOptions {
             body.put(key, value);
         } else {
             groups.computeIfAbsent(group, _ -> new TreeMap<>()).put(SettingRow.nameOf(key), value);
+        }
+    }
+
+    /// {@return the reply to a change} Its refusal names the flag, where the server names the key.
+    public static <T> T send(SettingTable<?> table, Supplier<T> change) {
+        try {
+            return change.get();
+        } catch (ClientException refused) {
+            CliFailure failure = CliFailure.of(refused);
+            throw failure.reworded(table.renamed(failure.words(), SettingRow::option));
         }
     }
 

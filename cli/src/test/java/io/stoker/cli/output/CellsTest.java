@@ -2,6 +2,7 @@ package io.stoker.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.api.table.CellText;
 import java.time.Instant;
 import java.util.Locale;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,8 @@ class CellsTest {
     void dollars(double dollars) {
         String format = dollars > 0 && dollars < 0.01 ? "$%.4f" : "$%,.2f";
 
-        assertThat(Cells.dollars(dollars)).isEqualTo(String.format(Locale.ROOT, format, dollars));
+        assertThat(CellText.dollars(dollars))
+                .isEqualTo(String.format(Locale.ROOT, format, dollars));
     }
 
     @ParameterizedTest

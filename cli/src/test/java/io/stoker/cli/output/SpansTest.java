@@ -3,6 +3,7 @@ package io.stoker.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.api.table.CellText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,11 +37,11 @@ class SpansTest {
 
     @Test
     void showsSpansAsSlurmDoes() {
-        assertThat(Spans.clock(42)).isEqualTo("0:42");
-        assertThat(Spans.clock(3_909)).isEqualTo("1:05:09");
-        assertThat(Spans.clock(3 * 86_400 + 7_200)).isEqualTo("3-02:00:00");
-        assertThat(Spans.age(59)).isEqualTo("59s");
-        assertThat(Spans.age(300)).isEqualTo("5m");
-        assertThat(Spans.age(90_000)).isEqualTo("1d1h");
+        assertThat(CellText.clock(42)).isEqualTo("0:42");
+        assertThat(CellText.clock(3_909)).isEqualTo("1:05:09");
+        assertThat(CellText.clock(3 * 86_400 + 7_200)).isEqualTo("3-02:00:00");
+        assertThat(CellText.age(59)).isEqualTo("59s");
+        assertThat(CellText.age(300)).isEqualTo("5m");
+        assertThat(CellText.age(90_000)).isEqualTo("1d1h");
     }
 }

@@ -143,7 +143,10 @@ public record NamedCluster(
                 tokenFile
                         .filter(file -> Files.exists(refreshFile(file)))
                         .<Transport>map(file ->
-                                new RenewingTransport(this, file, token.orElseThrow(), transport))
+                                new RenewingTransport(
+                                        token.orElseThrow(),
+                                        transport,
+                                        new OidcRenewal(this, file, transport)))
                         .orElse(transport);
         return new StokerClient(new ServerClient(tokens, renewing, warnings));
     }

@@ -1,5 +1,6 @@
 package io.stoker.client.wire;
 
+import io.stoker.api.Parts;
 import io.stoker.api.WaitHeaders;
 import io.stoker.client.wire.ClientException.Kind;
 import io.stoker.model.edge.Duplex;
@@ -22,6 +23,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TimeZone;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -127,7 +130,8 @@ public final class ServerClient {
     /// A reply that was not an error.
     ///
     /// @param replayed whether an earlier request with the same key had done it
-    public record Reply(int status, Json body, boolean replayed) {}
+    /// @param parts what follows the JSON in a reply of [Parts]
+    public record Reply(int status, Json body, boolean replayed, List<byte[]> parts) {}
 
     /// {@return what `path` shows}
     public Json get(String path) {
@@ -142,8 +146,7 @@ public final class ServerClient {
 
     /// {@return what `path` shows, as `reader` understands it}
     public <T> T get(String path, BodyReader<T> reader) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Accept", "*/*");
+        var headers = new LinkedHashMap<>(Map.of("Accept", "*/*"));
         try (Transport.Answer answer = open("GET", path, headers, "", READ_MILLIS)) {
             if (answer.status() >= 400) {
                 throw problem(path, answer.status(), text(answer));
@@ -156,21 +159,10 @@ public final class ServerClient {
 
     /// {@return all items of a list, page by page, at most `most`}
     public Items list(String path, int most) {
-        java.util.ArrayList<Json> items = new java.util.ArrayList<>();
-        String joint = path.contains("?") ? "&" : "?";
-        Json page = get(path + joint + "limit=" + Math.min(most, 1_000));
-        Json first = page;
-        items.addAll(page.at("items").items());
-        while (items.size() < most && page.at("metadata.continue").words().isPresent()) {
-            String token = encode(page.at("metadata.continue").text());
-            page =
-                    get(
-                            path
-                                    + joint
-                                    + "limit="
-                                    + Math.min(most - items.size(), 1_000)
-                                    + "&continue="
-                                    + token);
+        Json first = page(path, most, "", Map.of()).body();
+        List<Json> items = new ArrayList<>(first.at("items").items());
+        for (Json page = first; items.size() < most && !next(page).isEmpty(); ) {
+            page = page(path, most - items.size(), next(page), Map.of()).body();
             items.addAll(page.at("items").items());
         }
         return new Items(first, List.copyOf(items));
@@ -178,32 +170,39 @@ public final class ServerClient {
 
     /// Hands over a list page by page. Each page's metadata describes the whole list of at most
     /// `max` items.
-    public void pages(String path, int max, Consumer<Json> each) {
+    ///
+    /// @param each gets a page, and its lines of CSV if the headers ask for [Parts#CSV]
+    public void pages(
+            String path,
+            int max,
+            Map<String, String> headers,
+            BiConsumer<Json, List<byte[]>> each) {
         String token = "";
         int left = max;
         do {
-            Json page =
-                    get(
-                            path
-                                    + (path.contains("?") ? "&" : "?")
-                                    + "limit="
-                                    + Math.min(left, 1_000)
-                                    + token);
+            Reply reply = page(path, left, token, headers);
+            Json page = reply.body();
             Map<String, Json> metadata = new LinkedHashMap<>(page.at("metadata").fields());
-            token =
-                    page.at("metadata.continue")
-                            .words()
-                            .map(next -> "&continue=" + encode(next))
-                            .orElse("");
+            token = next(page);
             metadata.put("continue", Json.NULL);
             metadata.put(
                     "remainingItemCount",
                     Json.of(Math.max(0, page.at("metadata.total").whole() - max)));
             Map<String, Json> members = new LinkedHashMap<>(page.fields());
             members.put("metadata", new Json.Obj(metadata));
-            left -= page.at("items").items().size();
-            each.accept(new Json.Obj(members));
+            left -= Math.max(page.at("items").items().size(), reply.parts().size() - 1);
+            each.accept(new Json.Obj(members), reply.parts());
         } while (left > 0 && !token.isEmpty());
+    }
+
+    private Reply page(String path, int left, String token, Map<String, String> headers) {
+        String limit = (path.contains("?") ? "&" : "?") + "limit=" + Math.min(left, 1_000);
+        return read(path + limit + token, headers);
+    }
+
+    private static String next(Json page) {
+        String token = page.at("metadata.continue").words().orElse("");
+        return token.isEmpty() ? "" : "&continue=" + encode(token);
     }
 
     /// A list, all pages in one.
@@ -282,7 +281,7 @@ public final class ServerClient {
             Map<String, String> more) {
         waitedMillis = OptionalLong.empty();
         Map<String, String> headers = new LinkedHashMap<>(more);
-        headers.put("Accept", "application/json");
+        headers.putIfAbsent("Accept", "application/json");
         if (!body.isEmpty()) {
             headers.put("Content-Type", contentType);
         }
@@ -299,14 +298,14 @@ public final class ServerClient {
         }
         for (int attempt = 1; ; attempt++) {
             try (Transport.Answer answer = open(method, path, headers, body, READ_MILLIS)) {
-                String text = text(answer);
                 if (answer.status() < 400) {
+                    Reply reply = reply(answer);
                     connected = true;
                     waitedMillis = waitedMillis(answer);
                     warnOfAge(answer, method.equals("GET") && !headers.containsKey(CONSISTENT));
-                    boolean replayed = "true".equals(answer.header("idempotency-replayed"));
-                    return new Reply(answer.status(), json(text), replayed);
+                    return reply;
                 }
+                String text = text(answer);
                 if (text.contains("\"no_leader\"") && headers.remove(CONSISTENT) != null) {
                     continue; // Something older is better than nothing.
                 }
@@ -325,6 +324,15 @@ public final class ServerClient {
                         : uncertain(broken);
             }
         }
+    }
+
+    private Reply reply(Transport.Answer answer) throws IOException {
+        byte[] body = bytes(answer);
+        List<byte[]> parts =
+                Parts.isType(answer.header("content-type")) ? Parts.split(body) : List.of(body);
+        Json json = json(new String(parts.getFirst(), StandardCharsets.UTF_8));
+        boolean replayed = "true".equals(answer.header("idempotency-replayed"));
+        return new Reply(answer.status(), json, replayed, parts.subList(1, parts.size()));
     }
 
     private static OptionalLong waitedMillis(Transport.Answer answer) {
@@ -357,8 +365,7 @@ public final class ServerClient {
     /// Opens the stream of events at `path`; the caller closes it.
     public EventStream stream(String path) {
         try {
-            Map<String, String> headers = new LinkedHashMap<>();
-            headers.put("Accept", "text/event-stream");
+            var headers = new LinkedHashMap<>(Map.of("Accept", "text/event-stream"));
             Transport.Answer answer = open("GET", path, headers, "", READ_MILLIS * 2);
             if (answer.status() >= 400) {
                 String text = text(answer);
@@ -448,11 +455,15 @@ public final class ServerClient {
     }
 
     private static String text(Transport.Answer answer) throws IOException {
+        return new String(bytes(answer), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(Transport.Answer answer) throws IOException {
         byte[] bytes = answer.body().readNBytes(MAX_REPLY_BYTES + 1);
         if (bytes.length > MAX_REPLY_BYTES) {
             throw new IOException("the reply has more than 256 MiB");
         }
-        return new String(bytes, StandardCharsets.UTF_8);
+        return bytes;
     }
 
     private Json json(String text) {

@@ -33,6 +33,14 @@ public record Advice(
         return reasons.stream().findFirst();
     }
 
+    /// {@return a cycle's reason, with the job's own count of free GPUs} A cycle counts once for
+    /// all jobs that it refuses together, whichever nodes each may use.
+    public static PendingReason recounted(PendingReason ofCycle, List<PendingReason> own) {
+        return ofCycle.countsFreeGpus()
+                ? own.stream().filter(PendingReason::countsFreeGpus).findFirst().orElse(ofCycle)
+                : ofCycle;
+    }
+
     /// A job that stands in the way of the other.
     ///
     /// @param jobId who

@@ -140,8 +140,9 @@ public final class Advisor {
         }
         List<PendingReason> reasons = new ArrayList<>();
         gates.forEach(gate -> reasons.add(gate.reason()));
-        asIs.reason().ifPresent(reasons::add);
-        obstacles.of(job).stream()
+        List<PendingReason> own = obstacles.of(job);
+        asIs.reason().map(reason -> Advice.recounted(reason, own)).ifPresent(reasons::add);
+        own.stream()
                 .filter(more -> reasons.stream().noneMatch(one -> one.code().equals(more.code())))
                 .toList()
                 .forEach(reasons::add);

@@ -107,8 +107,10 @@ final class AllowedNodes {
             return Optional.empty();
         }
         List<String> keys = JobFeature.ignoredInPods(job);
+        int needed = Capability.neededBy(job) & ~Capability.UNTAINTED.bit();
         if (keys.isEmpty()
                 || selected(state, job)
+                        .filter(node -> (needed & Capability.lackedBy(node)) == 0)
                         .noneMatch(node -> node.labels().containsKey(NodeSelector.KUBERNETES))) {
             return Optional.empty();
         }

@@ -114,7 +114,7 @@ final class AttemptDecisions {
                 && worker.awaited()
                 && InterruptedExits.answeredBy(state, worker, c).orElse(null)
                         instanceof SaveReason why) {
-            InterruptedExits.end(worker, c.exit(), why, events);
+            InterruptedExits.end(state, worker, c.exit(), why, events);
         } else {
             exit(state, c.at(), worker, c.exit(), events);
         }

@@ -405,8 +405,8 @@ public final class ClaimDecisions {
         if (job == null || !job.mayWait()) {
             return "the job does not wait for a place any more";
         }
-        if (state.queuePaused(job.spec().queue())) {
-            return "queue %s is paused".formatted(job.spec().queue());
+        if (state.pausedBy(job.spec()).orElse(null) instanceof String queue) {
+            return new PendingReason.QueuePaused(queue).message();
         }
         Optional<PendingReason> excluded =
                 state.rules()

@@ -32,6 +32,8 @@ import io.stoker.model.command.WorkflowCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.identity.Timeline;
 import io.stoker.model.policy.PolicySpec;
+import io.stoker.model.queue.QueueSettings;
+import io.stoker.model.setting.SettingRow;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
 import java.util.ArrayList;
@@ -175,9 +177,11 @@ public final class Decider {
                     case PoolCommand.PutPool c -> "pool " + c.name();
                     default -> "";
                 };
-        return name.isEmpty()
-                ? why
-                : new Rejection.InvalidSetting(name + ": " + why.message(), false);
+        String message =
+                part instanceof ChangeSettings c && c.kind() == ChangeSettings.Kind.QUEUE
+                        ? QueueSettings.TABLE.renamed(why.message(), SettingRow::fileKey)
+                        : why.message();
+        return name.isEmpty() ? why : new Rejection.InvalidSetting(name + ": " + message, false);
     }
 
     private static Decision register(ClusterState state, Command.RegisterNode c) {
@@ -221,10 +225,12 @@ public final class Decider {
         if (c.policy().preemption().equals("priority")
                 && !Policies.knowsPriorities(c.policy().order())) {
             return Decision.refused(
-                    unknownPolicy(
+                    new Rejection.UnknownPolicy(
                             "preemption",
-                            "priority under the order " + c.policy().order(),
-                            List.of("off", "order")));
+                            "priority does not work with order=%s; set preemption to tier, order or off, or order to one of %s"
+                                    .formatted(
+                                            c.policy().order(),
+                                            String.join(", ", Policies.priorityOrders()))));
         }
         if (!Policies.defragmentNames().contains(c.policy().defragment())) {
             return Decision.refused(
@@ -233,8 +239,9 @@ public final class Decider {
         }
         if (c.policy().defragment().equals("on") && !Policies.movesGoWith(c.policy().backfill())) {
             return Decision.refused(
-                    unknownPolicy(
-                            "defragment", "on beside conservative backfilling", List.of("off")));
+                    new Rejection.UnknownPolicy(
+                            "defragment",
+                            "on does not work with backfill=conservative; set defragment=off, or another backfill"));
         }
         if (!PolicySpec.HEALTH_MODES.contains(c.policy().healthMode())) {
             return Decision.refused(
@@ -248,7 +255,10 @@ public final class Decider {
     }
 
     static Rejection unknownPolicy(String field, String name, List<String> known) {
-        return new Rejection.UnknownPolicy(field, name, String.join(", ", known));
+        return new Rejection.UnknownPolicy(
+                field,
+                "no policy is named %s; choose one of %s"
+                        .formatted(name, String.join(", ", known)));
     }
 
     private static Decision startTimeline(ClusterState state, Command.StartTimeline c) {

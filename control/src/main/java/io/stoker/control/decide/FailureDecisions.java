@@ -86,6 +86,10 @@ final class FailureDecisions {
             return new Failure(
                     Cause.NODE, "node %s could not start it: %s".formatted(node, message), events);
         }
+        if (MissingSecrets.explains(state, job, exit)) {
+            MissingSecrets.await(state, job, events);
+            return new Failure(Cause.REQUEUED, message, events);
+        }
         Optional<Node> silent =
                 LeaseDecisions.silentPeer(state, attempt, exit.cause())
                         .filter(_ -> !OwnWish.isLast(job, exit));

@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.JobState;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.model.checkpoint.CheckpointReport;
@@ -18,8 +19,8 @@ import io.stoker.model.level.ClusterFeature;
 import java.util.List;
 import java.util.Optional;
 
-/// Exits in answer to a request to save that the job's user did not ask for, such as a drain's.
-/// Many programs exit after every such signal, so their exit code says nothing about their work.
+/// Exits in answer to a request to save, which never complete a job. Many programs exit after every
+/// such signal, so their exit code says nothing about their work.
 ///
 /// An exit is an answer if it comes within the grace period after the signal, or after the first
 /// checkpoint that follows the signal, unless the program has made further steps since it saved.
@@ -33,7 +34,11 @@ final class InterruptedExits {
     /// The time in which an exit is an answer.
     ///
     /// @param awaitsSave whether the next checkpoint opens it again
-    private record Window(SaveReason why, long fromAt, long untilAt, boolean awaitsSave) {}
+    private record Window(SaveReason why, long fromAt, long untilAt, boolean awaitsSave) {
+        boolean contains(long at) {
+            return fromAt <= at && at <= untilAt;
+        }
+    }
 
     private InterruptedExits() {}
 
@@ -44,6 +49,14 @@ final class InterruptedExits {
                 && state.has(ClusterFeature.INTERRUPTED_EXITS);
     }
 
+    /// A batch script ends by its exit code after the signal of `--signal`, as under Slurm: many
+    /// submit their own successor.
+    private static boolean interrupts(Job job, SaveReason why) {
+        return why.interrupts()
+                && (why != SaveReason.TIME_LIMIT
+                        || job.spec().launch().launcher() != LaunchRules.Launcher.BATCH);
+    }
+
     /// {@return the request that a report answers, if another rank has answered it at that step}
     /// Otherwise the reports of a large gang would push that answer out of the job's record.
     static Optional<SaveReason> answeredAlike(
@@ -51,7 +64,7 @@ final class InterruptedExits {
         return job.checkpoints().heard().reversed().stream()
                 .findFirst()
                 .filter(last ->
-                        last.why().interrupts()
+                        interrupts(job, last.why())
                                 && last.epoch() == c.epoch()
                                 && last.report().step() >= 0
                                 && last.report().step() == c.report().step()
@@ -78,12 +91,12 @@ final class InterruptedExits {
                         .orElse(c.at());
         boolean wentOn = c.steppedAt() > savedAt + LATE_STEPS_MILLIS;
         return unanswered(job, c.epoch())
-                .filter(one -> one.fromAt() <= exitedAt && exitedAt <= one.untilAt())
+                .filter(one -> one.contains(exitedAt))
                 .or(() ->
                         lastAnswered(worker)
                                 .filter(one -> one.awaitsSave() || !wentOn)
-                                .filter(one ->
-                                        one.fromAt() <= exitedAt && exitedAt <= one.untilAt()))
+                                .filter(one -> one.contains(exitedAt)))
+                .or(() -> askedByNode(worker).filter(one -> one.contains(exitedAt)))
                 .filter(_ -> applies(state, job))
                 .map(Window::why);
     }
@@ -105,13 +118,37 @@ final class InterruptedExits {
                 job.checkpoints().partial().filter(one -> one.epoch() == epoch).isPresent();
         return job.checkpoints()
                 .asked()
-                .filter(asked -> asked.epoch() == epoch && asked.why().interrupts())
+                .filter(asked -> asked.epoch() == epoch && interrupts(job, asked.why()))
                 .map(asked ->
                         new Window(
                                 asked.why(),
                                 asked.at(),
                                 saving ? Long.MAX_VALUE : endAfter(job, asked.at()),
                                 true));
+    }
+
+    /// A node warns of the time limit by itself, also while no controller can.
+    private static Optional<Window> askedByNode(Worker worker) {
+        Job job = worker.job();
+        Attempt attempt = worker.attempt();
+        long limit = job.spec().time().limitMillis();
+        long lead = job.spec().stop().leadMillis();
+        long askedAt = attempt.startedAt() + Math.max(0, limit - lead);
+        boolean knownBetter =
+                job.checkpoints().heard().stream()
+                        .anyMatch(one ->
+                                one.epoch() == attempt.epoch()
+                                        && (one.why() == SaveReason.TIME_LIMIT
+                                                || one.report().outcome()
+                                                        == CheckpointReport.Outcome.UNANSWERED));
+        return Optional.of(
+                        new Window(SaveReason.TIME_LIMIT, askedAt, endAfter(job, askedAt), false))
+                .filter(one ->
+                        limit > 0
+                                && lead > 0
+                                && attempt.startedAt() != 0
+                                && !knownBetter
+                                && interrupts(job, one.why()));
     }
 
     private static Optional<Window> lastAnswered(Worker worker) {
@@ -132,7 +169,7 @@ final class InterruptedExits {
             // The record of a missed request has that request's time as its number.
             boolean missed = one.rank() == Checkpoints.GANG;
             long askedAt = missed ? one.number() : one.at();
-            return one.why().interrupts()
+            return interrupts(job, one.why())
                     ? Optional.of(
                             new Window(
                                     one.why(),
@@ -142,7 +179,7 @@ final class InterruptedExits {
                     : last;
         }
         long untilAt = endAfter(job, one.at());
-        if (one.why().interrupts()) {
+        if (interrupts(job, one.why())) {
             return Optional.of(new Window(one.why(), 0, untilAt, false));
         }
         if (one.why() != SaveReason.PERIODIC) {
@@ -156,23 +193,30 @@ final class InterruptedExits {
     }
 
     /// Adds the end of the attempt. As after a preemption, the job runs again and uses no retry.
-    static void end(Worker worker, WorkerExit exit, SaveReason why, List<Event> events) {
+    /// Before its time limit it uses one, or a job that always answers so would never end.
+    static void end(
+            ClusterState state,
+            Worker worker,
+            WorkerExit exit,
+            SaveReason why,
+            List<Event> events) {
         Job job = worker.job();
         Attempt attempt = worker.attempt();
         boolean ends = NoRequeue.of(job.spec());
-        Cause cause = ends ? Cause.PREEMPTED : Cause.REQUEUED;
+        Cause cause =
+                why == SaveReason.TIME_LIMIT
+                        ? Cause.TIMEOUT
+                        : ends ? Cause.PREEMPTED : Cause.REQUEUED;
         String message =
                 "exited with code %d when it was asked to save %s"
                         .formatted(exit.code(), why.words());
-        events.add(
-                new Event.WorkerExited(
-                        job.id(),
-                        attempt.epoch(),
-                        worker.rank(),
-                        new WorkerExit(exit.code(), cause, message, false, exit.memoryKill())));
+        var end = new WorkerExit(exit.code(), cause, message, false, exit.memoryKill());
+        events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), end));
         events.addAll(JobEnds.endAttempt(job, attempt, cause, message));
         events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
-        if (ends) {
+        if (cause == Cause.TIMEOUT) {
+            FailureDecisions.after(state, state.lastAt(), job, end, message, -1, events);
+        } else if (ends) {
             JobEnds.finish(job.id(), JobState.FAILED, cause, exit.code(), message, events);
         } else {
             events.add(new Event.JobRequeued(job.id(), cause, job.retries(), 0, -1));

@@ -49,13 +49,10 @@ final class PlanLimits {
                     .ifPresent(claim ->
                             start(state, claim)
                                     .ifPresent(run ->
-                                            refusal(
-                                                            state,
-                                                            plan,
-                                                            run,
-                                                            claim,
-                                                            rules.refusesWithout(
-                                                                    victims, run, claim.workers()))
+                                            rules.refusesWithout(victims, run, claim.workers())
+                                                    .filter(why ->
+                                                            !isKeptNow(
+                                                                    state, plan, run, claim, why))
                                                     .ifPresentOrElse(
                                                             why ->
                                                                     refuse(
@@ -67,7 +64,8 @@ final class PlanLimits {
         for (GangPlacement gang : plan.placements()) {
             start(state, gang)
                     .ifPresent(run ->
-                            refusal(state, plan, run, gang, rules.refuses(run, gang.workers()))
+                            rules.refuses(run, gang.workers())
+                                    .filter(why -> !isKeptNow(state, plan, run, gang, why))
                                     .ifPresentOrElse(
                                             why -> refuse(gang.jobId(), why, refused),
                                             () -> rules.count(run, gang.workers())));
@@ -99,20 +97,6 @@ final class PlanLimits {
                                             why -> refuse(resize.jobId(), why, refused),
                                             () -> later.add(run)));
         }
-    }
-
-    /// {@return why a start or claim is refused} Its queue may have been paused since the plan was
-    /// made.
-    private static Optional<PendingReason> refusal(
-            ClusterState state,
-            Plan plan,
-            Run run,
-            GangPlacement gang,
-            Optional<PendingReason> ofRules) {
-        String queue = run.spec().queue();
-        return state.queuePaused(queue) && state.has(ClusterFeature.NESTED_LIMITS)
-                ? Optional.of(new PendingReason.QueuePaused(queue))
-                : ofRules.filter(why -> !isKeptNow(state, plan, run, gang, why));
     }
 
     /// {@return whether an owner is refused for a promised job that this very plan starts or claims

@@ -361,7 +361,7 @@ final class PromiseDecisions {
         return state.has(ClusterFeature.RULES_FOR_PROMISES)
                 && (!job.heldBy().isEmpty()
                         || !job.spec().dependencies().isNone()
-                        || state.queuePaused(job.spec().queue()));
+                        || state.pausedBy(job.spec()).isPresent());
     }
 
     private static long notBefore(ClusterState state, @Nullable Job job) {

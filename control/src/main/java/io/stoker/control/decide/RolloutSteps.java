@@ -170,8 +170,8 @@ record RolloutSteps(WorkflowProgress progress, WorkflowRun run, int place, Job j
                     "service %s has changed to revision %d before revision %d was rolled out"
                             .formatted(name, status.target(), revision));
         } else if (status.stable() == revision
-                || service.desired() == 0 && !status.canary().active()) {
-            // Without requests, a service that scales to zero starts no replica to wait for.
+                || service.spec().scaling().max() == 0 && !status.canary().active()) {
+            // A service that may have no replica starts none to wait for.
             progress.end(
                     job,
                     JobState.COMPLETED,

@@ -18,6 +18,7 @@ import io.stoker.model.service.ServiceStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Decisions about what users and autoscalers ask of services.
 final class ServiceDecisions {
@@ -90,20 +91,30 @@ final class ServiceDecisions {
         if (held.isPresent() && !c.takesHeldNames()) {
             return Decision.refused(held.get());
         }
-        String summary =
-                before == null
-                        ? "created"
-                        : after.status().target() == before.status().target()
-                                ? "settings changed"
-                                : "rolls out revision " + after.status().target();
         var events = new ArrayList<Event>();
         if (before != null) {
             new RevisionDecisions(state, before, c.at(), c.by()).stopAbandonedCanary(after, events);
             after = marked(state, before, after, c.by());
         }
-        events.add(new ServiceEvent.ServiceChanged(after, summary, c.by()));
+        events.add(new ServiceEvent.ServiceChanged(after, summary(before, after), c.by()));
         Keys.remember(state, c.at(), c.idempotencyKey(), 0, events);
-        return Decision.done(events, before == null ? 0 : 1);
+        return Decision.done(
+                events,
+                before == null
+                        ? ServiceCommand.PutService.CREATED
+                        : after.differsOnlyInVersion(before)
+                                ? ServiceCommand.PutService.UNCHANGED
+                                : ServiceCommand.PutService.CHANGED);
+    }
+
+    private static String summary(@Nullable Service before, Service after) {
+        if (before == null) {
+            return "created";
+        }
+        if (after.status().target() != before.status().target()) {
+            return "rolls out revision " + after.status().target();
+        }
+        return after.differsOnlyInVersion(before) ? "submitted unchanged" : "settings changed";
     }
 
     private static Optional<Rejection> beyondShare(ClusterState state, ServiceSpec spec) {

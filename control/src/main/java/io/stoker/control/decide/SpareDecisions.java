@@ -84,7 +84,7 @@ final class SpareDecisions {
                 || !job.mayWait()
                 || job.attempts().isEmpty()
                 || job.attempts().getLast().epoch() != c.epoch()
-                || state.queuePaused(job.spec().queue())) {
+                || state.pausedBy(job.spec()).isPresent()) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         var events = new ArrayList<Event>();
@@ -138,7 +138,7 @@ final class SpareDecisions {
         if (job == null
                 || job.spec().topology().spares() == 0
                 || !job.mayWait()
-                || state.queuePaused(job.spec().queue())) {
+                || state.pausedBy(job.spec()).isPresent()) {
             return List.of();
         }
         List<Allocation> next = next(state, job, broken.workers(), List.of(), -1);

@@ -106,10 +106,10 @@ public final class StateMachine {
     private Decision changeEach(long at, ChangeJobs set) {
         var events = new ArrayList<Event>();
         var refused = new TreeMap<Long, Rejection>();
-        for (long id : set.jobIds()) {
-            Decision decision = Decider.decide(state, set.part(id));
+        for (Command part : set.parts()) {
+            Decision decision = Decider.decide(state, part);
             add(at, decision.events(), events);
-            decision.rejection().ifPresent(why -> refused.put(id, why));
+            decision.rejection().ifPresent(why -> refused.put(ChangeJobs.jobOf(part), why));
         }
         return new Decision(events, Optional.empty(), 0, false, refused);
     }

@@ -7,9 +7,11 @@ import io.stoker.model.access.UserSecret;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.command.SecretCommand;
 import io.stoker.model.command.UserCommand;
+import io.stoker.model.event.Event;
 import io.stoker.model.event.SecretEvent;
 import io.stoker.model.event.UserEvent;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Decisions about users and their secrets.
 final class UserDecisions {
@@ -114,6 +116,11 @@ final class UserDecisions {
                         new Rejection.UpdateRefused(
                                 "the cluster holds the maximum of %d MiB of secrets; delete some"
                                         .formatted(UserSecret.MAX_CHARS >> 20)))
-                : Decision.done(new SecretEvent.SecretSet(secret));
+                : Decision.done(
+                        Stream.<Event>concat(
+                                        Stream.of(new SecretEvent.SecretSet(secret)),
+                                        MissingSecrets.releases(state, secret).stream())
+                                .toList(),
+                        0);
     }
 }

@@ -90,7 +90,7 @@ final class IdleReclaim {
 
     private boolean isCandidate(QueuedJob one) {
         JobSpec spec = one.job().spec();
-        return !state.queuePaused(spec.queue())
+        return state.pausedBy(spec).isEmpty()
                 && !state.pending().isSetAside(one.job())
                 && !PodJob.neverPreempts(spec)
                 && spec.totalGpuMilli() > 0;

@@ -58,7 +58,7 @@ public final class ScaleUp<G> {
         count(spec, 1);
         boolean allowed =
                 job.heldBy().isEmpty()
-                        && !state.queuePaused(spec.queue())
+                        && state.pausedBy(spec).isEmpty()
                         && tenants.tree().limiting(spec.queue()).stream()
                                 .allMatch(queue ->
                                         within(

@@ -368,8 +368,9 @@ public final class SchedulingLoop implements Loop {
     // reach the scheduler through the jobs that they submit.
     private static boolean callsForACycle(Event event) {
         return switch (event) {
+            // Otherwise the event that follows it says what has changed.
+            case Event.TaskDiverged task -> task.freed();
             case Event.JobSubmitted _,
-                    Event.TaskDiverged _,
                     Event.JobHeld _,
                     Event.JobReleased _,
                     Event.JobResumed _,

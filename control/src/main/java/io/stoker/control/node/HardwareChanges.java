@@ -45,6 +45,9 @@ public final class HardwareChanges {
                         .gpus(old.gpus())
                         .cpuMilli(old.cpuMilli())
                         .memoryMib(old.memoryMib());
+        if (ClusterFeature.DEFERRED_IO_CHANGES.isOn(level)) {
+            next.scratchMib(old.scratchMib()).networkMbps(old.networkMbps());
+        }
         if (!ClusterFeature.LIVE_TOPOLOGY_CHANGES.isOn(level)) {
             next.rack(old.rack()).block(old.block()).row(old.row()).islands(old.islands());
         } else if (old.gpus().size() != offered.gpus().size()) {
@@ -72,6 +75,8 @@ public final class HardwareChanges {
     public static boolean sameHardware(NodeSpec one, NodeSpec other) {
         return one.cpuMilli() == other.cpuMilli()
                 && one.memoryMib() == other.memoryMib()
+                && one.scratchMib() == other.scratchMib()
+                && one.networkMbps() == other.networkMbps()
                 && one.gpus().equals(other.gpus());
     }
 

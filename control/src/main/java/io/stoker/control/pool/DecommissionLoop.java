@@ -12,14 +12,21 @@ import io.stoker.model.node.Decommission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Requeues the jobs of decommissioned nodes where that was asked for, and removes each node once
-/// it is empty and the leader has moved its results.
+/// it is empty and the leader has moved its results and saved its logs.
 public final class DecommissionLoop implements Loop {
     private static final long CHECK_MILLIS = 500;
 
     private final TreeSet<String> leaving = new TreeSet<>();
     private long checkAt;
+    private transient @Nullable IntPredicate logsSaved;
+
+    public void awaitLogs(IntPredicate saved) {
+        logsSaved = saved;
+    }
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
@@ -74,7 +81,8 @@ public final class DecommissionLoop implements Loop {
                 if (node == null || one == null) {
                     leaving.remove(name);
                 } else if (node.holders().isEmpty()
-                        && state.results().onlyOn(state, node).isEmpty()) {
+                        && state.results().onlyOn(state, node).isEmpty()
+                        && (logsSaved == null || logsSaved.test(node.id()))) {
                     removal(now, state, node, one.by()).forEach(actions::propose);
                 }
             }

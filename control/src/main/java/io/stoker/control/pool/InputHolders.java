@@ -72,7 +72,7 @@ final class InputHolders {
                 && job.heldBy().isEmpty()
                 && job.spec().dependencies().isNone()
                 && (job.pausedUntil() == 0 || job.cause() != null)
-                && !state.queuePaused(job.spec().queue());
+                && state.pausedBy(job.spec()).isEmpty();
     }
 
     /// Spares the tasks of an array a look at the same results.

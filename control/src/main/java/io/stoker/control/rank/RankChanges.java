@@ -4,6 +4,7 @@ import io.stoker.control.decide.ArrayDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.PodCommand;
@@ -71,6 +72,8 @@ public final class RankChanges {
             case Command.SetPriority c -> c.jobId();
             case Command.UpdateJob c -> c.jobId();
             case Command.AmendJob c -> c.update().jobId();
+            case ChangeJobs c when c.parts().stream().anyMatch(part -> subject(part) != NO_JOB) ->
+                    ALL_JOBS;
             case PodCommand.ReshapeJob c -> c.jobId();
             case Command.QueueCommand _, Command.SetPolicy _, ApplySettings _ -> ALL_JOBS;
             case ChangeSettings c

@@ -100,7 +100,7 @@ public final class Interruptions {
         return (cause == Cause.NODE || cause == Cause.GPU || cause == Cause.NETWORK)
                         && job.mayWait()
                         && job.promise() == null
-                        && !state.queuePaused(job.spec().queue())
+                        && state.pausedBy(job.spec()).isEmpty()
                         && Interrupted.supports(job.spec())
                 ? job
                 : null;

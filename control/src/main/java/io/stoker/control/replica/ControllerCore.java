@@ -71,6 +71,11 @@ public final class ControllerCore {
             return 0;
         }
 
+        /// {@return whether an empty, decommissioned node may go} Asked again until it may.
+        default boolean logsSaved(int nodeId) {
+            return true;
+        }
+
         default CyclePause cyclePause() {
             return CyclePause.NEVER;
         }
@@ -342,6 +347,7 @@ public final class ControllerCore {
         }
         wakeAt = Long.MAX_VALUE;
         brain.pauseCyclesBy(host.cyclePause());
+        brain.awaitLogs(host::logsSaved);
         try {
             tell(now, new Input.Wake());
         } catch (PlanningFailure bug) {

@@ -7,6 +7,7 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.command.Command;
 import io.stoker.model.event.Event;
 import io.stoker.model.event.NodeFaultEvent;
@@ -15,6 +16,7 @@ import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
 import io.stoker.model.service.Service;
+import io.stoker.model.service.ServiceBuilder;
 import io.stoker.model.service.ServiceStatus;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +108,8 @@ public final class ServiceLoop implements Loop {
         on.event(Event.AttemptEnded.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
         on.event(
                 Event.JobFinished.class,
-                (at, e, _, actions) -> {
+                (at, e, state, actions) -> {
+                    rolledOutBy(e.jobId(), state).ifPresent(name -> due(name, at, actions));
                     touched(e.jobId(), at, actions);
                     owners.remove(e.jobId());
                     probes.remove(e.jobId());
@@ -195,8 +198,30 @@ public final class ServiceLoop implements Loop {
         }
     }
 
+    /// A workflow's step waits until a replica of its revision is ready, so a service that has
+    /// scaled to zero runs one for as long as the step waits.
+    private static Service withReplicaForRollout(Service service, ClusterState state) {
+        boolean needed =
+                service.desired() == 0
+                        && service.spec().scaling().max() > 0
+                        && !service.status().canary().active()
+                        && state.workflows().rollingOut().stream()
+                                .filter(id ->
+                                        state.jobs().get(id) instanceof Job job
+                                                && !job.state().terminal())
+                                .flatMap(id -> rolledOutBy(id, state).stream())
+                                .anyMatch(service.name()::equals);
+        return needed ? ServiceBuilder.builder(service).desired(1).build() : service;
+    }
+
+    /// {@return the service, if the job is a workflow's step that rolls one out}
+    private static Optional<String> rolledOutBy(long jobId, ClusterState state) {
+        return Optional.ofNullable(state.jobs().get(jobId))
+                .map(job -> job.spec().labels().get(ReplicaTemplate.ROLLOUT));
+    }
+
     private void plan(long now, Service service, ClusterState state, Actions actions) {
-        var step = new ServiceStep(now, service);
+        var step = new ServiceStep(now, withReplicaForRollout(service, state));
         new ReplicaObserver(state, probes, gateways).observe(step);
         if (canaries.get(service.name()) instanceof CanaryAnalysis canary) {
             canary.judge(step);

@@ -11,9 +11,11 @@ import io.stoker.model.queue.QueueAdmission;
 import io.stoker.model.queue.QueuePath;
 import io.stoker.model.queue.QueueSettings;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.setting.SettingUnit;
 import io.stoker.scheduler.running.Held;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /// A change of a queue, with the checks that need other queues or its jobs.
 record QueueMerge(ClusterState state, ChangeSettings change) {
@@ -99,10 +101,14 @@ record QueueMerge(ClusterState state, ChangeSettings change) {
     }
 
     private static Optional<Rejection> tooLow(String key, long used, long wanted) {
+        LongFunction<String> text =
+                QueueSettings.TABLE.row(key).unit() == SettingUnit.GPUS
+                        ? QueueSpec::gpuText
+                        : Long::toString;
         return invalid(
                 key,
-                "expected at least %d, which its jobs use now, found %d; with belowUse (--below-use) it is set anyway: running jobs continue, and no more start"
-                        .formatted(used, wanted));
+                "expected at least %s, which its jobs use now, found %s; with belowUse (--below-use) it is set anyway: running jobs continue, and no more start"
+                        .formatted(text.apply(used), text.apply(wanted)));
     }
 
     private static Optional<Rejection> invalid(String key, String why) {

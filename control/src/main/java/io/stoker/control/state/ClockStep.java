@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.model.image.StateImage.KeyImage;
+import io.stoker.model.level.ClusterFeature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class ClockStep {
         for (Attempt attempt : holding) {
             Job job = attempt.workers.getFirst().job;
             shift(attempt, millis);
+            if (state.has(ClusterFeature.INTERRUPTED_EXITS)) {
+                job.checkpoints = job.checkpoints.shifted(attempt.epoch, millis);
+            }
             if (attempt.live()) {
                 JobAges.shifted(state, job, millis);
             }

@@ -353,6 +353,11 @@ public final class ClusterState {
         return scheduling.running().tenants().isPaused(queue);
     }
 
+    public Optional<String> pausedBy(JobSpec job) {
+        var tenants = scheduling.running().tenants();
+        return tenants.anyPaused() ? tenants.tree().pausedBy(job) : Optional.empty();
+    }
+
     public @Nullable Node node(int id) {
         return nodes.get(id);
     }

@@ -11,6 +11,7 @@ import io.stoker.model.feature.JobInputs;
 import io.stoker.model.image.AssumedResult;
 import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.node.NodeState;
+import io.stoker.model.result.InputResults;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.NamedInputs;
 import io.stoker.model.result.Part;
@@ -131,7 +132,38 @@ public final class ResultEvolver {
                 InputRules.of(asked).named().isEmpty()
                         ? asked
                         : NamedInputs.fixed(asked, state.namedResults::named);
-        return !job.inputs().isEmpty() && keepsResults(state, job) ? InputRules.bound(job) : job;
+        return !job.inputs().isEmpty() && keepsResults(state, job)
+                ? InputRules.bound(withOwnInputs(state, job))
+                : job;
+    }
+
+    /// Another user's job gives only the order. As an input it would be an empty folder.
+    private static JobSpec withOwnInputs(ClusterState state, JobSpec job) {
+        List<Long> own = job.inputs().stream().filter(id -> mayRead(state, job, id)).toList();
+        if (own.size() == job.inputs().size()) {
+            return job;
+        }
+        List<InputRules.Keyed> keyed =
+                InputRules.of(job).keyed().stream()
+                        .map(one ->
+                                new InputRules.Keyed(
+                                        one.key(), own.indexOf(job.inputs().get(one.place()))))
+                        .filter(one -> one.place() >= 0)
+                        .toList();
+        return InputRulesBuilder.builder(InputRules.of(job))
+                .keyed(keyed)
+                .build()
+                .applyTo(job)
+                .withInputs(own);
+    }
+
+    /// A result can outlast its job's place in the state.
+    private static boolean mayRead(ClusterState state, JobSpec reader, long input) {
+        return Optional.ofNullable(state.jobs.get(input))
+                .map(job -> job.spec.user())
+                .or(() -> state.results.of(input).findFirst().map(JobResult::user))
+                .map(owner -> InputResults.mayRead(reader.user(), owner))
+                .orElse(true);
     }
 
     /// {@return the job with other dependencies} Its inputs are the jobs that satisfy them.
@@ -153,11 +185,13 @@ public final class ResultEvolver {
             JobSpec other = next.withInputs(change.dependencies().endedJobs());
             // The places of keyed inputs are those of the earlier dependencies.
             return InputRules.bound(
-                    InputRulesBuilder.builder(InputRules.of(other))
-                            .awaited(0)
-                            .keyed(List.of())
-                            .build()
-                            .applyTo(other));
+                    withOwnInputs(
+                            state,
+                            InputRulesBuilder.builder(InputRules.of(other))
+                                    .awaited(0)
+                                    .keyed(List.of())
+                                    .build()
+                                    .applyTo(other)));
         }
         if (!job.dependencies().any() || !change.dependencies().isNone()) {
             return next;
@@ -222,6 +256,6 @@ public final class ResultEvolver {
             }
         }
         InputRules rules = InputRulesBuilder.builder(open).optional(List.copyOf(optional)).build();
-        JobEvolver.respecify(state, job, rules.applyTo(job.spec));
+        JobEvolver.respecify(state, job, withOwnInputs(state, rules.applyTo(job.spec)));
     }
 }

@@ -31,7 +31,7 @@ final class BuiltinKeys {
             return Optional.empty();
         }
         var keys = new ArrayList<String>();
-        if (!job.privateVariables().isEmpty()
+        if (!job.privateVariables().ofWorkers().isEmpty()
                 || job.environment().keySet().stream().anyMatch(BuiltinKeys::isUserVariable)) {
             keys.add("env");
         }

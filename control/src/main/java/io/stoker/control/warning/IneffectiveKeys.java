@@ -1,12 +1,14 @@
 package io.stoker.control.warning;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.model.JobSpec;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WaitFor;
 import io.stoker.model.capacity.Level;
 import io.stoker.model.gang.WorkerSize;
 import io.stoker.model.queue.QueueSpec;
+import io.stoker.model.result.InputResults;
 import io.stoker.scheduler.cost.JobPricing;
 import io.stoker.scheduler.state.Policies;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ public final class IneffectiveKeys {
         keys.waitFor(now);
         keys.rightSize();
         keys.power();
+        keys.inputs();
         BuiltinKeys.warning(job).ifPresent(keys.warnings::add);
         return keys.warnings;
     }
@@ -54,6 +57,18 @@ public final class IneffectiveKeys {
     /// `edf` breaks ties by priority.
     private static boolean readsPriority(String order) {
         return Policies.knowsPriorities(order) || order.equals("edf");
+    }
+
+    private void inputs() {
+        job.inputs().stream()
+                .filter(id ->
+                        state.jobs().get(id) instanceof Job input
+                                && !InputResults.mayRead(job.user(), input.spec().user()))
+                .findFirst()
+                .ifPresent(id ->
+                        warnings.add(
+                                "inputs: job %d is another user's, so this job gets none of its files, and no input folder for it; ask for a named result, or add `inputs: none` if you need only the order"
+                                        .formatted(id)));
     }
 
     private void elastic() {

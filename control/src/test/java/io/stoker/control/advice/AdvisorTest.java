@@ -110,7 +110,9 @@ class AdvisorTest {
                 .extracting(PendingReason::code)
                 .contains("Resources")
                 .doesNotContain("SearchLimit");
-        assertThat(advise(second).reasons().getLast().message()).contains("backfillDepth");
+        assertThat(advise(second).reasons().getLast().message())
+                .contains("its limit of 10000 jobs with a reserved start, or backfillDepth")
+                .doesNotContain("_");
     }
 
     private void queue(long maxGpuMilli) {

@@ -63,6 +63,27 @@ class RealGpusTest {
     }
 
     @Test
+    void newScratchSpaceAndBandwidthWaitUntilTheNodeIsIdle() {
+        NodeSpec old = node("n", H100).toBuilder().scratchMib(100).networkMbps(100).build();
+        t.join(old);
+        long id = t.submit(job(GpuRequest.whole(1)));
+        t.pass(2_000);
+        long epoch = t.job(id).liveAttempt().orElseThrow().epoch();
+        var running = List.of(new RunningWorker(id, epoch, 0));
+
+        for (NodeSpec next :
+                List.of(
+                        old.toBuilder().scratchMib(200).build(),
+                        old.toBuilder().networkMbps(0).build())) {
+            t.ask(new Command.RegisterNode(t.now, next, "first", running));
+
+            assertThat(t.job(id).liveAttempt().map(one -> one.epoch())).contains(epoch);
+            assertThat(HardwareChanges.sameHardware(next, old)).as("still due").isFalse();
+            assertThat(HardwareChanges.accepted(next, t.state(), _ -> false)).isEqualTo(next);
+        }
+    }
+
+    @Test
     void newNamedResourcesEndWorkersOnlyIfTheyNoLongerFit() {
         NodeSpecBuilder node = NodeSpec.simulated("n", 4, "H100").toBuilder();
         t.join(node.named(NamedResources.parse("efa=3")).build());

@@ -49,7 +49,7 @@ class ChangeSettingsTest {
         assertThat(refusalOf("quotaGpuMilli", "2000")).isEmpty();
 
         assertThat(refusalOf("lendGpuMilli", "4000"))
-                .contains("queue.lendGpuMilli: expected at most the quota of 2000, found 4000");
+                .contains("queue.lendGpuMilli: expected at most the quota of 2 GPUs, found 4 GPUs");
     }
 
     @Test

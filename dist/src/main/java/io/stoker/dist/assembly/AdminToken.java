@@ -3,6 +3,7 @@ package io.stoker.dist.assembly;
 import io.stoker.cli.config.SecretFile;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.verb.access.RecoverTokenVerb;
+import io.stoker.cli.verb.access.SuspendedTokens;
 import io.stoker.control.Outcome;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.access.AccessToken;
@@ -152,6 +153,52 @@ final class AdminToken {
             }
         } catch (IOException failed) {
             LOG.warn("{} was not replaced: {}", file(data), failed.getMessage());
+        }
+    }
+
+    /// Answers `stoker token resume` in a restored directory: now, so that no caller is refused if
+    /// it came before the start, and from then on.
+    static AutoCloseable answerResumes(Path data, LiveShell shell) throws IOException {
+        Path suspended = data.resolve(SuspendedTokens.SUSPENDED);
+        if (Files.exists(data.resolve(SuspendedTokens.RESTORED))) {
+            Files.move(data.resolve(SuspendedTokens.RESTORED), suspended);
+        }
+        Path request = data.resolve(SuspendedTokens.RESUMED);
+        resume(request, shell);
+        if (!Files.exists(suspended) && !Files.exists(request)) {
+            return () -> {};
+        }
+        LOG.warn("the backup's tokens and keys are suspended; see `stoker token resume`");
+        var timer =
+                Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofPlatform().daemon().name("token-resume").factory());
+        Periodic.schedule(timer, () -> resume(request, shell), 1, 1, TimeUnit.SECONDS);
+        return timer::shutdown;
+    }
+
+    private static void resume(Path request, LiveShell shell) {
+        if (!Files.exists(request)) {
+            return;
+        }
+        try {
+            for (AccessToken token : SuspendedTokens.read(request)) {
+                if (shell.views().access().token(token.id()).isPresent()) {
+                    continue;
+                }
+                Outcome outcome =
+                        ask(shell, at -> new Command.CreateToken(at, token, "token resume"));
+                if (outcome instanceof Outcome.Refused refused) {
+                    LOG.warn(
+                            "token {} is not resumed: {}",
+                            token.id(),
+                            refused.rejection().message());
+                } else if (!(outcome instanceof Outcome.Done)) {
+                    return;
+                }
+            }
+            Files.deleteIfExists(request);
+        } catch (IOException failed) {
+            LOG.warn("the backup's tokens were not resumed: {}", failed.getMessage());
         }
     }
 

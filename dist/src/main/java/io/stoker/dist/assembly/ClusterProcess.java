@@ -32,6 +32,7 @@ import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
+import io.stoker.server.pool.SavedLogs;
 import io.stoker.server.result.ResultKeeper;
 import io.stoker.server.result.store.ObjectStore;
 import io.stoker.server.shell.LiveShell;
@@ -92,6 +93,7 @@ public final class ClusterProcess implements AutoCloseable {
         this.shell = controller.shell();
         FirstPolicy.apply(plan, shell);
         AdminToken.ensureKeys(plan, shell);
+        parts.keep(AdminToken.answerResumes(plan.data(), shell));
         this.agentsPort = controller.agentsPort();
         var others = new OtherControllers(guard.toOthers());
         Uploads uploads = parts.keep(new Uploads(plan.data().resolve("uploads"), shell, others));
@@ -104,7 +106,7 @@ public final class ClusterProcess implements AutoCloseable {
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
 
         Optional<Extender> extender = kubernetes(settings);
-        parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
+        parts.keep(poolRunner(controller, plan));
         NotifyRules notify =
                 new NotifyRules(
                         Stream.of(settings.text(Setting.NOTIFY_HOSTS).split(","))
@@ -225,6 +227,15 @@ public final class ClusterProcess implements AutoCloseable {
         }
         // Closed first, so that this controller still serves during its last notifications.
         parts.keep(notifier);
+    }
+
+    private static PoolRunner poolRunner(ControllerProcess controller, ClusterPlan plan) {
+        LiveShell shell = controller.shell();
+        var logs =
+                new SavedLogs(
+                        plan.data().resolve("saved-logs"), shell.views(), controller.endpoint());
+        shell.saveLogsWith(logs);
+        return PoolRunner.start(shell, () -> shell.term() != 0, logs);
     }
 
     private void serveLocalUsers(PortGuard guard) throws IOException {

@@ -108,20 +108,22 @@ public final class DaemonSettings {
             return Optional.empty();
         }
         try {
+            List<IssuerConfig.Grant> grants =
+                    IssuerConfig.grants(settings.text(Setting.OIDC_GRANTS));
             return Optional.of(
                     new IssuerConfig(
                             URI.create(settings.text(Setting.OIDC_ISSUER)),
                             settings.text(Setting.OIDC_AUDIENCE),
                             settings.text(Setting.OIDC_USER_CLAIM),
                             settings.text(Setting.OIDC_GROUPS_CLAIM),
-                            IssuerConfig.grants(settings.text(Setting.OIDC_GRANTS)),
+                            grants,
                             settings.text(
                                     settings.text(Setting.OIDC_CLIENT_ID).isEmpty()
                                             ? Setting.OIDC_AUDIENCE
                                             : Setting.OIDC_CLIENT_ID),
                             settings.text(Setting.OIDC_SCOPES),
                             clientSecret(settings.text(Setting.OIDC_CLIENT_SECRET_FILE)),
-                            settings.text(Setting.OIDC_DOMAIN)));
+                            IssuerConfig.domain(settings.text(Setting.OIDC_DOMAIN), grants)));
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }

@@ -7,8 +7,8 @@ import io.stoker.cli.core.Session;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +24,8 @@ import jdk.net.ExtendedSocketOptions;
 final class Call {
     /// An error, because verbs retry after exceptions.
     private static final class Ended extends Error {}
+
+    private static final int HEARTBEAT_MILLIS = 2_000;
 
     private final Socket control;
     private final Streams streams;
@@ -66,13 +68,27 @@ final class Call {
                     .group(threads)
                     .daemon()
                     .start(() -> run(tree, request.words(), session));
-            if (in.read() >= 0) {
+            if (awaitSignal(in)) {
                 Thread.ofPlatform().group(threads).daemon().start(this::signalled);
-                in.transferTo(OutputStream.nullOutputStream());
+                while (awaitSignal(in)) {
+                    // The first signal has begun all that there is to do.
+                }
             }
         } finally {
             stopVerb();
             standard.forEach(CallerStream::close);
+        }
+    }
+
+    /// {@return whether the launcher has sent a signal; false once it has closed its connection}
+    private boolean awaitSignal(InputStream in) throws IOException {
+        control.setSoTimeout(HEARTBEAT_MILLIS);
+        while (true) {
+            try {
+                return in.read() >= 0;
+            } catch (SocketTimeoutException due) {
+                tell("alive");
+            }
         }
     }
 

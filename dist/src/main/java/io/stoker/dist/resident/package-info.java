@@ -13,6 +13,8 @@
 ///    with that key, and lets `cat` copy the bytes.
 /// 4. It sends a line when it gets a signal. It gets `exit CODE`, or `stop` if no output is left to
 ///    wait for. When its connection closes, the call ends wherever it is.
+/// 5. It gets `alive` every two seconds. After 20 seconds without a line it fails, and deletes the
+///    file, so that the next call gets another process.
 @NullMarked
 package io.stoker.dist.resident;
 

@@ -64,6 +64,15 @@ class AnswersIT {
         TestWaits.await().until(() -> run(line).out(), out -> out.contains(text));
     }
 
+    @Test
+    void aJobSaysThatItShowsOnlyTheFirstLineOfItsScript() throws IOException {
+        String two = submit("{held: true, run: \"cd data\\nls\\n\"}");
+        String one = submit("{held: true, run: \"ls | wc\\n\"}");
+
+        assertThat(run("job " + two).out()).contains(" cd data  (line 1 of 2)\n");
+        assertThat(run("job " + one).out()).contains(" ls | wc\n");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--wait", "--follow"})
     void aWorkflowEndsWithTheCodeOfItsFirstFailure(String flag) throws IOException {

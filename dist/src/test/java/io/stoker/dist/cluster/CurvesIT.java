@@ -75,6 +75,8 @@ class CurvesIT {
         }
         assertThat(new Shell(folder).run("restore", "all.backup", "--data-dir", "b").code())
                 .isZero();
+        assertThat(new Shell(folder).run("token", "resume", "--all", "--data-dir", "b").code())
+                .isZero();
         try (var restored = LiveProcess.start("controller", folder, "--data-dir", "b")) {
             awaitCurves(restored, curves);
         }

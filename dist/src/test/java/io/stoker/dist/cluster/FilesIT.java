@@ -300,13 +300,23 @@ class FilesIT {
 
         String encoded = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
         assertThat(submit(job + "}", "-f").out()).contains("[0] " + encoded, "[1] " + encoded);
-        assertThat(submit(job + ", user: bob}", "-W").err()).contains("bob has no secret hf");
+        assertThat(whyHeld(submit(job + ", user: bob}"))).contains("bob has no secret hf");
         assertThat(output("grep", "-rlsa", "-D", "skip", "c4n4ry", data.toString())).isEmpty();
         assertThat(shell().run("secret", "set", "hf=c4n4ry").err())
                 .contains("standard input")
                 .doesNotContain("c4n4ry");
         shell().run("secret", "delete", "hf");
-        assertThat(submit(job + "}", "-W").err()).contains("stoker secret set hf");
+        Shell.Ran waiting = submit(job + "}");
+        assertThat(whyHeld(waiting)).contains("stoker secret set hf");
+        shell().typing("new").run("secret", "set", "hf");
+        assertThat(shell().run("wait", waiting.out().strip()).code()).isZero();
+    }
+
+    private String whyHeld(Shell.Ran submitted) {
+        return TestWaits.await()
+                .until(
+                        () -> shell().run("why", submitted.out().strip()).out(),
+                        why -> why.contains("missing secrets"));
     }
 
     @Test

@@ -6,6 +6,9 @@ import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
+import io.stoker.model.result.JobResult;
+import io.stoker.model.result.Part;
+import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,6 +180,30 @@ class InputsIT {
 
         assertThat(reader.code()).isNotZero();
         assertThat(reader.err()).contains("is gone", "delete-outputs");
+    }
+
+    @Test
+    void theOutputsOfManyTasksAreDeletedTogether() throws Exception {
+        String job = completed("array: 1-9", "echo 1 > $STOKER_OUTPUT_DIR/a");
+        String tasks = job + "_[1-8]";
+        Views views = cluster.controller().views();
+        TestWaits.await()
+                .until(() ->
+                        views.resources(JobResult.KIND, JobResult.class).stream()
+                                .filter(one -> one.arrayId() == Long.parseLong(job))
+                                .flatMap(JobResult::parts)
+                                .allMatch(Part::isSealed));
+        long before = views.index();
+
+        Shell.Ran accepted = shell().run("accept-partial", tasks);
+        Shell.Ran deleted = shell().run("delete-outputs", tasks, "99999");
+
+        // One for each command; the leader may add some of its own.
+        assertThat(views.index() - before).isBetween(2L, 7L);
+        assertThat(accepted.err().lines().filter(line -> line.contains("lacks a part"))).hasSize(8);
+        assertThat(deleted.err()).contains("99999");
+        assertThat(shell().run("cp", job + "_8:a", "a").err()).contains("delete-outputs");
+        assertThat(shell().run("cp", job + "_9:a", "a").code()).isZero();
     }
 
     @Test

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Programs that know nothing of Stoker find their gang, in the ways of several frameworks. Small
 /// stand-ins read what the real ones read, and `torchrun` is also tried itself.
@@ -389,6 +390,27 @@ class LaunchersIT {
         String output = Files.readString(folder.resolve("greedy.out"));
         assumeFalse(output.contains("memory exhausted"), "this machine limits no memory");
         assertThat(output).containsOnlyOnce("Out Of Memory").contains("during step 0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "| cat"})
+    void tasksOnAllNodesMayOpenTheirOutputAgain(String reader) throws Exception {
+        Files.writeString(
+                folder.resolve("again.sh"),
+                """
+                #!/bin/bash
+                #SBATCH --nodes=2 --gpus-per-node=2
+                srun sh -c 'n=$SLURM_PROCID; echo a$n; echo b$n >&2; echo c$n >/dev/stdout; echo d$n >/dev/stderr' %s
+                """
+                        .formatted(reader));
+
+        Shell.Ran ran = shell().run("submit", "again.sh", "--follow");
+
+        assertThat(ran.out().lines().map(line -> line.replaceFirst("^\\[\\d] ", "")))
+                .as(ran.err())
+                .contains("a0", "b0", "c0", "d0", "a1", "b1", "c1", "d1");
+        // Without a reader, each worker's log keeps its own tasks.
+        assertThat(ran.out()).contains(reader.isEmpty() ? "[1] a1" : "[0] a1");
     }
 
     @Test

@@ -54,6 +54,7 @@ class LevelFourteenDataIT {
 
     @TempDir private Path folder;
     private Settings settings;
+    String refusalOfBob = "bob is disabled";
 
     Recording recording() {
         return new Recording(
@@ -127,6 +128,7 @@ class LevelFourteenDataIT {
                 assertThat(output(admin, "logs", recording().laterJob()))
                         .contains("after the restore");
                 output(admin, "cp", "1:model", "model");
+                assertLaterFeaturesRun(admin);
             }
         }
         assertThat(folder.resolve("model")).hasContent("result");
@@ -137,6 +139,9 @@ class LevelFourteenDataIT {
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
                 .contains("Restored " + recording().restored(), "uploads    2");
+        output(new Shell(folder), "token", "resume", "--all", "--data-dir", "restored");
+        // The tokens of a disabled user are not resumed.
+        refusalOfBob = "the token is not known here";
         try (ClusterProcess controller = controller("restored")) {
             assertRecordedState(controller);
         }
@@ -144,6 +149,9 @@ class LevelFourteenDataIT {
 
     /// Beside real GPUs, job 2 would not get the virtual ones of its node.
     void removeRealGpus(Shell admin) {}
+
+    /// Called while the recorded agent runs.
+    void assertLaterFeaturesRun(Shell admin) {}
 
     /// Asks with the tokens and the key that the release issued.
     void assertRecordedState(ClusterProcess controller) throws Exception {
@@ -165,7 +173,7 @@ class LevelFourteenDataIT {
         assertThat(output(admin, "node", "k1", "-o", "json")).contains("example.com/nic");
 
         assertThat(output(ada, "queue", "show", "nlp")).contains("members  ada", "time 48h");
-        assertThat(shell(controller, "bob.token").run("jobs").err()).contains("bob is disabled");
+        assertThat(shell(controller, "bob.token").run("jobs").err()).contains(refusalOfBob);
         assertThat(output(ada, "secret", "list")).containsPattern("hf .* ok");
 
         assertThat(output(ada, "service", "show", "chat"))

@@ -52,6 +52,7 @@ class LevelSevenDataIT {
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
                 .contains("Restored 2 jobs, 1 node and 1 queue", "1 MISSING");
+        output(new Shell(folder), "token", "resume", "--all", "--data-dir", "restored");
         try (LiveProcess controller = start("controller", "--data-dir restored")) {
             assertRecordedState(admin(controller));
         }

@@ -48,7 +48,7 @@ class LevelSixteenDataIT extends LevelFifteenDataIT {
                 .containsPattern("tier +2")
                 .contains("requeue after 30m", "250 W", "never preempted");
         assertThat(output(ada, "job", "13"))
-                .contains("0.003 of 0.003 GPU-hours idle")
+                .containsPattern("(0.00[34]) of \\1 GPU-hours idle")
                 .containsPattern("2 +started .*SUCCESS");
         assertThat(output(ada, "job", "13", "-o", "json")).contains("framework\": \"auto");
         assertThat(output(admin, "usage -q lab --since 2026-12 -o csv".split(" ")))

@@ -102,7 +102,8 @@ class NodeTestsIT {
         write("proc/sys/kernel/random/boot_id", "second");
         write("test.sh", "echo bad memory; exit 3");
         startAgent("n1");
-        awaitOutput("drained .* node test failed with exit code 3: bad memory", "nodes");
+        awaitOutput("drained .* node test failed with exit code 3; .* node-test.log", "nodes");
+        assertThat(stoker("nodes", "-o", "json").out()).doesNotContain("bad memory");
     }
 
     @Test

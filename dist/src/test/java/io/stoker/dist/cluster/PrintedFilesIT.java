@@ -210,7 +210,7 @@ class PrintedFilesIT {
                     .as(keys)
                     .isEqualTo(first.at("/status/revisions").size());
             stoker("", kind, "delete", name);
-            if (!hasPrivateValues(first) && !keys.contains("inputs: none")) {
+            if (!hasPrivateValues(first)) {
                 softly.assertThat(spec(submit(yaml))).as("deleted: " + keys).isEqualTo(spec(first));
                 run("", kind, "delete", name);
             }

@@ -2,14 +2,20 @@ package io.stoker.dist.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.model.edge.FileTree;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.testing.Slow;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +75,48 @@ class PrivateVariablesIT {
             run("release " + third);
             await(third, "submit the job again");
             assertThat(printed("--secret A")).isEqualTo("C4N4RY-LATER");
+        }
+    }
+
+    @Test
+    void aWebhookIsCalledAfterARestartAndItsUrlIsStoredNowhere() throws Exception {
+        data = folder.resolve(".local/share/stoker");
+        var calls = new LinkedBlockingQueue<String>();
+        var hooks = HttpServer.create(new InetSocketAddress("127.0.0.1", FreePorts.next()), 0);
+        hooks.createContext(
+                "/",
+                call -> {
+                    try (call) {
+                        calls.add(call.getRequestURI().toString());
+                        call.sendResponseHeaders(204, -1);
+                    }
+                });
+        hooks.start();
+        String host = "127.0.0.1:" + hooks.getAddress().getPort();
+        String keys =
+                "run: 'true', env: {STOKER_WEBHOOK_KEY: %s}, notify: {webhook: 'http://%s/%1$s?a'}"
+                        .formatted(MARK, host);
+        try (LiveProcess cluster =
+                LiveProcess.start("up", folder, "--name", "n1", "--notify-hosts", host)) {
+            shell = cluster.shell();
+            for (String file :
+                    List.of(
+                            "{held: true, %s}",
+                            "{name: flow, jobs: {one: {held: true, %s}}}",
+                            "{name: leap, schedule: '0 0 29 2 *', %s}",
+                            "{kind: Service, name: chat, replicas: 0, %s}")) {
+                Files.writeString(folder.resolve("job.yaml"), file.formatted(keys));
+                run("submit job.yaml");
+            }
+            cluster.stop();
+            cluster.restart();
+            run("release 1");
+            assertThat(calls.poll(1, TimeUnit.MINUTES)).isEqualTo("/" + MARK + "?a");
+            run("backup saved");
+            cluster.stop();
+            assertNothingStored();
+        } finally {
+            hooks.stop(0);
         }
     }
 

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +84,65 @@ class ReconnectIT {
             assertThat(piped.end().get().out()).isEqualTo("before\n" + (32 << 20) + "\n");
             assertThat(cut.end().get().code()).isNotZero();
             assertThat(cut.end().get().err()).contains("in the middle of its standard input");
+        }
+    }
+
+    @Test
+    void shellsContinueAfterARestartOfTheController() throws Exception {
+        Path gate = Files.createFile(folder.resolve("gate"));
+        Path printed = folder.resolve("printed");
+        String script =
+                "echo before; while [ -e '%s' ]; do sleep 0.1; done; seq 1000; echo >>'%s'; exit 7"
+                        .formatted(gate, printed);
+        try (LiveProcess controller =
+                LiveProcess.start("controller", folder, "--data-dir", folder + "/c")) {
+            Process agent = controller.agent("n1", 1);
+            try {
+                Shell.Running shell =
+                        controller
+                                .shell()
+                                .start("run", "--cpus", "0.1", "--pty", "--", "sh", "-c", script);
+                await(shell, shell.out(), "before");
+                controller.shell().run("submit", "--cpus", "0.1", "--", "sleep", "300");
+                TestWaits.await()
+                        .until(() -> controller.shell().run("exec", "2", "--", "true").code() == 0);
+                // The command has read nothing yet, so most of this input is still unsent.
+                Shell.Running piped =
+                        controller
+                                .shell()
+                                .typing("x".repeat(8 << 20))
+                                .start(
+                                        "exec",
+                                        "2",
+                                        "--",
+                                        "sh",
+                                        "-c",
+                                        script.replace("exit 7", "wc -c"));
+                await(piped, piped.out(), "before");
+
+                controller.kill();
+                // The shell prints and ends while nobody can hear it.
+                Files.delete(gate);
+                TestWaits.await().until(() -> Files.exists(printed) && Files.size(printed) == 2);
+                controller.restart();
+
+                String all =
+                        IntStream.rangeClosed(1, 1000)
+                                .mapToObj(n -> n + "\n")
+                                .collect(Collectors.joining("", "before\n", ""));
+                assertThat(shell.end().get().err()).contains("reconnected");
+                assertThat(shell.end().get())
+                        .returns(7, Shell.Ran::code)
+                        .returns(all.replace("\n", "\r\n"), Shell.Ran::out);
+                assertThat(controller.shell().run("wait", "1").code()).isEqualTo(7);
+                assertThat(piped.end().get())
+                        .returns(0, Shell.Ran::code)
+                        .returns(all + (8 << 20) + "\n", Shell.Ran::out);
+                controller.shell().run("cancel", "2");
+                controller.shell().run("wait", "2");
+            } finally {
+                agent.destroyForcibly().onExit().join();
+            }
         }
     }
 

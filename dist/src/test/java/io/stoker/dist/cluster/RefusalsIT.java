@@ -117,7 +117,12 @@ class RefusalsIT {
                 shell.run("queue", "set", "busy", "--quota", "1"),
                 "quota",
                 ExitCode.USAGE,
-                List.of("quotaGpuMilli", "at least 2000", "found 1000", "--below-use"));
+                List.of("--quota: expected at least 2 GPUs", "found 1 GPU", "--below-use"));
+        refused(
+                shell.run("queue", "set", "busy", "--lend", "2.5"),
+                "lend",
+                ExitCode.USAGE,
+                List.of("--lend: expected at most the quota of 2 GPUs, found 2.5 GPUs"));
         assertThat(shell.run("queue", "set", "busy", "--quota", "1", "--below-use").code())
                 .isZero();
         assertThat(shell.run("cancel", id).code()).isZero();

@@ -88,6 +88,7 @@ class ReleasedDataIT {
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
                 .contains("Restored 3 jobs, 1 node and 3 queues");
+        output(new Shell(folder), "token", "resume", "--all", "--data-dir", "restored");
 
         try (LiveProcess controller =
                 LiveProcess.start("controller", folder, "--data-dir", "restored")) {

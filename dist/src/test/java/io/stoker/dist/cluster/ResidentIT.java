@@ -222,6 +222,26 @@ class ResidentIT {
         assertThat(bash("squeue -hn once | wc -l")).isEqualTo("1");
     }
 
+    @Slow
+    @Test
+    void aStoppedProcessFailsItsCallAndIsReplacedForOthers() throws Exception {
+        installed.close();
+        warm();
+        assertThat(
+                        bash(
+                                """
+                                stoker submit 'sub dir/job.yaml' --name begun --wait >/dev/null 2>said & begun=$!
+                                until stoker job begun >/dev/null 2>&1; do sleep 0.1; done
+                                read -r pid _ <stoker-resident/*.address; kill -STOP $pid
+                                stoker submit 'sub dir/job.yaml' --name later >/dev/null 2>&1; echo $?
+                                wait $begun; echo $?; tail -n 1 said
+                                kill -CONT $pid; while grep -qs 'State:.[^Z]' /proc/$pid/status; do sleep 0.1; done
+                                """))
+                .matches(
+                        "0\n1\nstoker: the resident process stopped answering during this command.*");
+        assertThat(bash("squeue -hn begun,later -o %j | sort")).isEqualTo("begun\nlater");
+    }
+
     @Test
     void neitherSideTalksToOneWithoutTheSecret() throws Exception {
         installed.close();

@@ -85,6 +85,7 @@ class RestoreIT {
 
             assertThat(run(admin(), "restore whole --data-dir c1"))
                     .doesNotContain("not included", "MISSING");
+            run(admin(), "token resume --all");
 
             try (var _ = controller()) {
                 assertThat(lists()).containsExactlyElementsOf(before);

@@ -64,6 +64,7 @@ class RotationIT {
         Files.move(lab.data("c1"), lab.data("lost"));
         Files.createDirectories(lab.data("c1").resolve(".config/stoker"));
         lab.run("c1", "restore", "saved", "--data-dir", "c1");
+        lab.run("c1", "token", "resume", "--all", "--data-dir", "c1");
         lab.controller("c1");
         assertThat(lab.job("c1").run("jobs").code()).isZero();
         assertThat(authorities("c1")).isEqualTo(next);

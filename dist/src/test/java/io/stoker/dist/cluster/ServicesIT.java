@@ -48,6 +48,8 @@ class ServicesIT {
             try {
                 assertThat(up.shell().run("submit", "web.yaml").out())
                         .contains("Created service web");
+                assertThat(up.shell().run("submit", "web.yaml").out())
+                        .contains("Nothing changed in service web (revision 1)");
                 TestWaits.await()
                         .until(
                                 () -> up.shell().run("service", "web").out(),

@@ -15,6 +15,7 @@ import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.TestWaits;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Frames.Type;
+import io.stoker.model.edge.ResumableStream;
 import io.stoker.model.interactive.Interactive;
 import java.io.IOException;
 import java.net.URI;
@@ -182,6 +183,40 @@ class TunnelsIT {
                             return alive;
                         },
                         List::isEmpty);
+    }
+
+    @Test
+    void aCommandOutlivesItsTunnelOnlyUntilItsClientClosesTheStream() throws IOException {
+        String job = running("{run: sleep 100}");
+        var stream = new ResumableStream();
+        Frames command = stream.frames();
+        String id = connect(job, "", stream).words().getFirst();
+        command.write(Type.START, "", "24", "80", "", "sh", "-c", "echo $$; cat; sleep 100");
+        long pid = Long.parseLong(until(command, "\n").strip());
+
+        assertThat(connect(job, id, stream).type()).isEqualTo(Type.READY);
+        command.write(Type.DATA, "again\n");
+        assertThat(until(command, "\n")).isEqualTo("again\n");
+        String other = running("{run: sleep 100}");
+        assertThat(connect(other, id, new ResumableStream()).type()).isEqualTo(Type.FAILED);
+
+        command.close();
+        TestWaits.await().until(() -> ProcessStat.of(pid).filter(ProcessStat::alive).isEmpty());
+        assertThat(connect(job, id, new ResumableStream()).text()).contains("no longer has");
+    }
+
+    /// {@return the node's answer to the greeting}
+    private Frames.Frame connect(String job, String id, ResumableStream stream) throws IOException {
+        Frames tunnel = client.jobs().tunnel(job, "exec", Query.NONE);
+        tunnel.write(Type.READY, id, Long.toString(stream.replaceTunnel(tunnel)));
+        Frames.Frame answer = tunnel.read();
+        if (answer.type() == Type.READY) {
+            Thread.startVirtualThread(
+                    () -> stream.carry(tunnel, Long.parseLong(answer.words().get(1))));
+        } else {
+            tunnel.close();
+        }
+        return answer;
     }
 
     @Test

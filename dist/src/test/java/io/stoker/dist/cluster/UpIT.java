@@ -98,6 +98,8 @@ class UpIT {
                     .contains("expected an empty directory");
             Shell.Ran restored = shell.run("restore", "cold.backup", "--data-dir", "restored");
             assertThat(restored.code()).as(restored.err()).isZero();
+            assertThat(shell.run("token", "resume", "--all", "--data-dir", "restored").code())
+                    .isZero();
         }
         try (LiveProcess again =
                 LiveProcess.start("up", folder, "--data-dir", "restored", "--gpus", "4")) {

@@ -16,11 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TimeZone;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -97,10 +99,14 @@ class WaitingIT {
         }
     }
 
-    private long requests() {
+    private String sent() {
         return connections.stream()
-                .flatMap(sent -> REQUEST.matcher(sent.toString(StandardCharsets.UTF_8)).results())
-                .count();
+                .map(sent -> sent.toString(StandardCharsets.UTF_8))
+                .collect(Collectors.joining());
+    }
+
+    private long requests() {
+        return REQUEST.matcher(sent()).results().count();
     }
 
     private Shell direct() {
@@ -115,6 +121,95 @@ class WaitingIT {
         Shell.Ran ran = direct().run("submit", file(text).toString());
         assertThat(ran.code()).as(ran.err()).isZero();
         return ran.out().replaceFirst("(?s)\\D*(\\d+).*", "$1");
+    }
+
+    private Shell.Ran runWithin(int maxRequests, String... words) {
+        long before = requests();
+        Shell.Ran ran = shell.run(words);
+        assertThat(ran.code()).as(ran.err()).isZero();
+        assertThat(requests() - before)
+                .as(String.join(" ", words))
+                .isLessThanOrEqualTo(maxRequests);
+        return ran;
+    }
+
+    @Test
+    void endedTasksTakeNoRequestsOfTheirOwn() throws IOException {
+        String id = submit("{run: 'echo task $STOKER_ARRAY_TASK_ID', array: 1-13, cpus: 0.1}");
+        direct().run("wait", id);
+
+        assertThat(runWithin(8, "logs", "-f", id).out())
+                .isEqualTo(direct().run("logs", id).out())
+                .contains("[" + id + "_13] task 13\n");
+        assertThat(runWithin(3, "wait", id + "_[1-12]", "-o", "jsonl").out().lines())
+                .hasSize(12)
+                .allMatch(job -> job.contains("\"exitCode\":0"));
+    }
+
+    @Test
+    void runningTasksTakeNoRequestsOfTheirOwn() throws Exception {
+        Path go = folder.resolve("go-all");
+        String id =
+                submit(
+                        "{run: 'echo first; until [ -e %s ]; do sleep 0.2; done; echo last', gpus: 0, cpus: 0.01, memory: 32MiB, array: 1-12}"
+                                .formatted(go));
+        TestWaits.await().until(() -> direct().run("logs", id).out().lines().count() == 12);
+
+        Shell.Running logs = shell.start("logs", id, "-f");
+        TestWaits.await().until(() -> logs.out().toString().lines().count() == 12);
+        Shell.Running wait = shell.start("wait", id + "_[1-11]", "-o", "jsonl");
+        TestWaits.await().until(() -> sent().contains("/job-ends"));
+        Files.createFile(go);
+
+        assertThat(wait.end().get().out().lines())
+                .hasSize(11)
+                .allMatch(job -> job.contains("\"exitCode\":0"));
+        // The last job may be left alone.
+        assertThat(sent()).doesNotContainPattern("GET /api/v1/jobs/%s_(\\d|10) ".formatted(id));
+        assertThat(logs.end().get().out().lines()).hasSize(24).doesNotHaveDuplicates();
+        assertThat(sent()).doesNotContainPattern("GET /api/v1/jobs/\\w+/lines");
+    }
+
+    @Test
+    void theControllerWritesAListAsTheCommandWritesOneJob() throws IOException {
+        String id =
+                submit("{run: 'exit 3', gpus: 0, retries: 0, user: '=a,\"é\"', time: {limit: 1h}}");
+        String array = submit("{run: 'true', gpus: 0, array: 1-2}");
+        direct().run("wait", id, array);
+        TimeZone zone = TimeZone.getDefault();
+        TimeZone.setDefault(TimeZone.getTimeZone("Asia/Kathmandu"));
+        try {
+            String list = shell.run("jobs", "-a", "-o", "csv").out();
+
+            for (String job : List.of(id, array, array + "_2")) {
+                List<String> one = direct().run("job", job, "-o", "csv").out().lines().toList();
+                assertThat(list.lines()).startsWith(one.getFirst()).containsOnlyOnce(one.getLast());
+            }
+            // As JSON, a job is more than five times its row.
+            assertThat(received.sum()).isLessThan(list.length() * 2L + 1_000);
+        } finally {
+            TimeZone.setDefault(zone);
+        }
+        Shell.Ran cut = shell.run("jobs", "-a", "-o", "csv", "--limit", "2");
+        assertThat(cut.out()).hasLineCount(3);
+        assertThat(cut.err()).contains("note: 2 of ");
+    }
+
+    @Test
+    void endedStepsTakeNoRequestsOfTheirOwn() throws IOException {
+        var steps = new StringBuilder("name: many\njobs:\n");
+        var printed = new StringBuilder();
+        for (int step = 0; step < 9; step++) {
+            steps.append("  s%d: {run: echo %<d, cpus: 0.1}\n".formatted(step));
+            printed.append(step).append('\n');
+        }
+        direct().run("submit", file(steps.toString()).toString(), "--wait");
+
+        Shell.Ran followed = runWithin(6, "logs", "-f", "workflow/many");
+
+        assertThat(followed.out()).isEqualTo(printed.toString());
+        assertThat(followed.err()).contains("(s8) --", "(s8) completed");
+        runWithin(4, "wait", "workflow/many");
     }
 
     @Test
@@ -203,6 +298,19 @@ class WaitingIT {
                 .endsWith("語\nTend\n");
         assertThat(shell.at(new Terminal(true, true, false, false, 80)).run("logs", id).out())
                 .isEqualTo(expected.replace('\u001b', '\ufffd'));
+    }
+
+    @Test
+    void aLogIsNeitherEscapedNorDecoded() throws IOException {
+        String text = ("\"\\\t\u0001é".repeat(20) + "\n").repeat(5_000);
+        Path log = Files.writeString(folder.resolve("escapes"), text, StandardCharsets.ISO_8859_1);
+        String id = completed("{run: cat %s, gpus: 0}".formatted(log));
+
+        Shell.Running logs = shell.start("logs", id);
+        logs.end().join();
+
+        assertThat(logs.out().toString(StandardCharsets.ISO_8859_1)).isEqualTo(text);
+        assertThat(received.sum()).isLessThan(text.length() * 11L / 10);
     }
 
     @Test

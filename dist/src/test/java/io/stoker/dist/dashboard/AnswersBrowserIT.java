@@ -126,13 +126,13 @@ class AnswersBrowserIT {
         show(ada, "home");
         leadsWith(
                 ada,
-                "free-gpus b:text-is('1 free')",
+                "home-screen free-gpus b:text-is('1 free')",
                 "[data-active] tr:has-text('of 1,000'):has-text('0.25'):has-text('about')");
 
         ben.click("side-nav a:has-text('GPUs')");
         leadsWith(
                 ben,
-                "[data-holders]:has-text('ada: 3')",
+                "gpus-screen [data-holders]:has-text('ada: 3')",
                 ".gpu-grid li:has-text('ada'):has-text('vit'):has-text('left')");
         assertThat(ben.locator(".gpu-grid li b").allTextContents())
                 .containsExactlyInAnyOrder("ada", "ada", "ada", "free");

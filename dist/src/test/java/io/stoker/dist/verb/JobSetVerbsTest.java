@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `cancel`, `hold` and `release` of many jobs, against a real controller.
+/// Changes to many jobs, against a real controller.
 class JobSetVerbsTest {
 
     private MemoryController cluster;
@@ -60,6 +60,34 @@ class JobSetVerbsTest {
         assertThat(all.code()).isEqualTo(ExitCode.CONFLICT);
         assertThat(cluster.shell.run("hold", "1_2", "1_4", "nameless").code())
                 .isEqualTo(ExitCode.NOT_FOUND);
+    }
+
+    @Test
+    void anUpdateAndARequeueOfManyJobsAreOneEntryEach() {
+        long before = cluster.controller.views().index();
+
+        assertThat(cluster.run("update 1_[1-250] --time 1h").lines())
+                .hasSize(250)
+                .endsWith("job 1_250 (a): time limit 1h, priority 500, queue default");
+        cluster.run("cancel 1_[1-250]");
+        assertThat(cluster.run("requeue 1_[1-250] -o jsonl").lines())
+                .hasSize(250)
+                .allMatch(job -> job.contains("\"state\":\"PENDING\""));
+
+        assertThat(cluster.controller.views().index() - before).isEqualTo(3);
+    }
+
+    @Test
+    void aRequeueOfManyJobsWarnsOfEach() {
+        cluster.run("update 1_[1-2] --time 1h");
+        cluster.run("cancel 1_[1-2]");
+
+        Shell.Ran ran = cluster.shell.run("requeue", "1_[1-2]", "--if-running");
+
+        assertThat(ran.out()).isEqualTo("job 1_1 (a) cancelled\njob 1_2 (a) cancelled\n");
+        assertThat(ran.err())
+                .contains("job 2 has ended, and was not", "job 3 has ended, and was not");
+        assertThat(cluster.run("requeue 1_[1-2] --if-running -o json")).contains("job 3 has ended");
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Terminal;
+import io.stoker.cli.output.LocalZone;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Jobs;
 import io.stoker.dist.Shell;
 import io.stoker.dist.StubServer;
@@ -99,7 +101,10 @@ class ListingsTest {
 
     @Test
     void printsCsvWithQuotes() {
-        server.on(ACTIVE, Jobs.list(Jobs.job(7, "a,\\\"b\\\"", "RUNNING", "")));
+        String zone = "zone=" + ServerClient.encode(LocalZone.id());
+        server.on(
+                ACTIVE.replace("sort=", zone + "&sort="),
+                Jobs.list(Jobs.job(7, "a,\\\"b\\\"", "RUNNING", "")));
 
         assertThat(shell.run("jobs", "-o", "csv").out())
                 .contains("id,name,queue,user,realm,st,")

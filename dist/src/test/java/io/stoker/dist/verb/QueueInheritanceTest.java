@@ -81,7 +81,7 @@ class QueueInheritanceTest {
                 cluster.shell.run("queue", "create", "x", "--no-inherit", "max-time,weight");
 
         assertThat(ran.code()).isNotZero();
-        assertThat(ran.err()).contains("noInherit", "found weight", "idle-gpus");
+        assertThat(ran.err()).contains("--no-inherit", "found weight", "idle-gpus");
     }
 
     private static Map<String, QueueSpec> queues() {

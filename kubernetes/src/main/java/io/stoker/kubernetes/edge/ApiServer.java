@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.stoker.kubernetes.object.Call;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,8 +16,10 @@ import java.security.GeneralSecurityException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// HTTP requests to the apiserver. Only a 401 is retried here: for the rest, the caller knows what
@@ -27,6 +30,7 @@ public final class ApiServer implements AutoCloseable {
 
     static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_SECONDS = 30;
+    private static final int MAX_REFUSAL_BYTES = 65_536;
 
     private final Logins logins;
 
@@ -79,13 +83,7 @@ public final class ApiServer implements AutoCloseable {
                 .orTimeout(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
-                        String why =
-                                "no answer from %s: %s"
-                                        .formatted(
-                                                logins.server(),
-                                                Objects.requireNonNullElse(
-                                                        failure.getCause(), failure));
-                        return new Response(0, why.getBytes(StandardCharsets.UTF_8), 0);
+                        return unanswered(failure);
                     }
                     String after = Objects.requireNonNullElse(response.header("Retry-After"), "");
                     return new Response(
@@ -93,6 +91,56 @@ public final class ApiServer implements AutoCloseable {
                             Objects.requireNonNullElse(response.body(), new byte[0]),
                             after.matches("\\d{1,2}") ? 1_000 * Long.parseLong(after) : 0);
                 });
+    }
+
+    private Response unanswered(Throwable failure) {
+        String why =
+                "no answer from %s: %s"
+                        .formatted(
+                                logins.server(),
+                                Objects.requireNonNullElse(failure.getCause(), failure));
+        return new Response(0, why.getBytes(StandardCharsets.UTF_8), 0);
+    }
+
+    /// Hands over a response of any length piece by piece, until the reader returns false.
+    ///
+    /// @return as [#send], but only a refusal has a body
+    CompletableFuture<Response> read(String path, Predicate<ByteBuffer> reader) {
+        var result = new CompletableFuture<Response>();
+        var status = new AtomicInteger();
+        var refusal = new ByteArrayOutputStream();
+        Consumer<ByteBuffer> pieces =
+                piece -> {
+                    if (status.get() != 200) {
+                        while (piece.hasRemaining() && refusal.size() < MAX_REFUSAL_BYTES) {
+                            refusal.write(piece.get());
+                        }
+                    } else if (!reader.test(piece)) {
+                        result.complete(new Response(200, new byte[0], 0));
+                    }
+                };
+        var _ =
+                stream(path, pieces)
+                        .thenCompose(response -> {
+                            AsyncBody body = response.body();
+                            status.set(response.code());
+                            var _ = result.whenComplete((_, _) -> body.cancel());
+                            if (response.code() == 401) {
+                                // Its body has been cancelled.
+                                refusal.writeBytes("Unauthorized".getBytes(StandardCharsets.UTF_8));
+                                return CompletableFuture.<Void>completedFuture(null);
+                            }
+                            body.consume();
+                            return body.done();
+                        })
+                        .whenComplete((_, failure) ->
+                                result.complete(
+                                        failure == null
+                                                ? new Response(
+                                                        status.get(), refusal.toByteArray(), 0)
+                                                : unanswered(failure)));
+        return result.orTimeout(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(this::unanswered);
     }
 
     /// Reads a response that has no end, and hands over each piece as it comes.

@@ -3,6 +3,9 @@ package io.stoker.kubernetes.edge;
 import io.stoker.control.Fleet;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.Reconciler;
+import io.stoker.kubernetes.edge.log.PodLogLines;
+import io.stoker.kubernetes.edge.log.PodLogPiece;
+import io.stoker.kubernetes.edge.log.PodLogs;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
@@ -154,21 +157,22 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     @Override
     public CompletableFuture<Controller.LogPiece> piece(
             int nodeId, long jobId, long epoch, int rank, long offset, int maxBytes) {
-        return log(new Placement(jobId, epoch, rank))
+        var reader = new PodLogPiece(offset, maxBytes);
+        return log(new Placement(jobId, epoch, rank), reader)
                 .thenApply(response ->
                         response.status() == 200
-                                ? new PodLogs(response.body()).piece(offset, maxBytes)
+                                ? reader.finish()
                                 : new Controller.LogPiece(false, 0, 0, new byte[0]));
     }
 
     @Override
     public CompletableFuture<WorkerLines> lines(WorkerLines.Question question) {
         WorkerLines.Worker worker = question.worker();
-        long askedAt = shell.now();
-        return log(new Placement(worker.jobId(), worker.epoch(), worker.rank()))
+        var reader = new PodLogLines(question, shell.now());
+        return log(new Placement(worker.jobId(), worker.epoch(), worker.rank()), reader)
                 .thenApply(response ->
                         switch (response.status()) {
-                            case 200 -> new PodLogs(response.body()).lines(question, askedAt);
+                            case 200 -> reader.finish();
                             // The pod has not been made or has not started, or it was deleted.
                             case 400, 404 -> WorkerLines.missing(question, "");
                             default -> WorkerLines.missing(question, response.reply().message());
@@ -176,11 +180,11 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     }
 
     /// Stoker has no right to read the logs of pods that others made.
-    private CompletableFuture<ApiServer.Response> log(Placement as) {
+    private CompletableFuture<ApiServer.Response> log(Placement as, PodLogs<?> reader) {
         return shell.views()
                 .anyJob(as.jobId())
                 .filter(job -> !job.spec().launch().image().isEmpty())
-                .map(job -> ownNamespaces.log(as.podName(job.submittedAt())))
+                .map(job -> ownNamespaces.log(as.podName(job.submittedAt()), reader))
                 .orElseGet(() ->
                         CompletableFuture.completedFuture(
                                 new ApiServer.Response(

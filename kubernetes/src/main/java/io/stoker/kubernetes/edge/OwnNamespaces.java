@@ -1,6 +1,7 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.kubernetes.edge.log.PodLogs;
 import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.model.access.SigningKey;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.util.function.Supplier;
 /// template says now.
 final class OwnNamespaces {
     private static final int MAX_REMEMBERED = 10_000;
+    private static final String LOG_QUERY =
+            "/log?container=" + PodManifest.CONTAINER + "&timestamps=true";
 
     private final ApiServer api;
     private final String usual;
@@ -28,9 +31,9 @@ final class OwnNamespaces {
         this.key = key;
     }
 
-    CompletableFuture<ApiServer.Response> log(String name) {
+    CompletableFuture<ApiServer.Response> log(String name, PodLogs<?> reader) {
         return of(name).thenCompose(namespace ->
-                api.send("GET", Requests.path(namespace, name) + PodLogs.query(), null));
+                api.read(Requests.path(namespace, name) + LOG_QUERY, reader::read));
     }
 
     private CompletableFuture<String> of(String name) {

@@ -84,6 +84,7 @@ final class PodManifest {
         ObjectNode container = spec.withObject("/containers/0");
         sharedMemory(spec, container);
         container(call, container);
+        SaveHook.add(container, job.stop());
         return manifest;
     }
 

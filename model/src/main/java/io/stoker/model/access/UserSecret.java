@@ -17,6 +17,9 @@ public record UserSecret(String owner, String name, String sealed, long updatedA
     /// The names that a job file can refer to.
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@-]{0,99}");
 
+    /// The exit code with which a node refuses a job for a secret that it lacks: `EX_CONFIG`.
+    public static final int MISSING_CODE = 78;
+
     public static final int MAX_PER_USER = 100;
 
     /// Maximum length of all encrypted values of one user.

@@ -55,6 +55,10 @@ public record Checkpoints(
         public long begunAt() {
             return at - tookMillis;
         }
+
+        private Saved shifted(long millis) {
+            return new Saved(epoch, nodeId, at + millis, step, path, bytes, tookMillis);
+        }
     }
 
     /// A checkpoint of which some parts are there.
@@ -76,7 +80,12 @@ public record Checkpoints(
     /// @param at when, epoch milliseconds
     /// @param untilAt until when it is waited for, epoch milliseconds
     /// @param by who asked, empty where the cluster's own course did
-    public record Asked(long epoch, long at, long untilAt, SaveReason why, String by) {}
+    public record Asked(long epoch, long at, long untilAt, SaveReason why, String by) {
+
+        private Asked shifted(long millis) {
+            return new Asked(epoch, at + millis, untilAt + millis, why, by);
+        }
+    }
 
     /// Rank of a report that is about a whole gang.
     public static final int GANG = -1;
@@ -89,7 +98,14 @@ public record Checkpoints(
     /// @param at when it was journalled, epoch milliseconds
     /// @param why what was to be saved for
     public record Heard(
-            long epoch, int rank, long number, long at, SaveReason why, CheckpointReport report) {}
+            long epoch, int rank, long number, long at, SaveReason why, CheckpointReport report) {
+
+        /// The record of a missed request has that request's time as its number.
+        private Heard shifted(long millis) {
+            return new Heard(
+                    epoch, rank, rank == GANG ? number + millis : number, at + millis, why, report);
+        }
+    }
 
     /// {@return whether this very report was taken before}
     public boolean knows(long epoch, int rank, long number) {
@@ -166,6 +182,18 @@ public record Checkpoints(
     /// {@return the same with another request, or none}
     public Checkpoints withAsked(Optional<Asked> value) {
         return value.equals(asked) ? this : CheckpointsBuilder.builder(this).asked(value).build();
+    }
+
+    /// {@return the same after a step of the clock, which is no time for this attempt}
+    public Checkpoints shifted(long epoch, long millis) {
+        return new Checkpoints(
+                newest.map(one -> one.epoch() == epoch ? one.shifted(millis) : one),
+                partial,
+                heard.stream()
+                        .map(one -> one.epoch() == epoch ? one.shifted(millis) : one)
+                        .toList(),
+                asked.map(one -> one.epoch() == epoch ? one.shifted(millis) : one),
+                discardedEpoch);
     }
 
     /// {@return how long saving takes, ms: the median of what the newest reports say; 0 when none

@@ -23,9 +23,9 @@ public enum SaveReason {
         this.words = words;
     }
 
-    /// {@return whether Stoker asks for its own reasons, and the job is meant to keep running}
+    /// {@return whether the job is asked, and is meant to keep running}
     public boolean interrupts() {
-        return this == DRAIN || this == MAINTENANCE || this == PRECAUTION;
+        return this != PERIODIC && this != STOP;
     }
 
     /// {@return when it saves, for people: such as `before its stop`}

@@ -388,14 +388,14 @@ public sealed interface Rejection {
         }
     }
 
-    /// No policy of that name.
-    record UnknownPolicy(String field, String name, String known) implements Rejection {
+    /// No policy has that name, or it does not work with another one.
+    record UnknownPolicy(String field, String problem) implements Rejection {
         public String code() {
             return "unknown_policy";
         }
 
         public String message() {
-            return "%s: no policy is named %s; choose one of %s".formatted(field, name, known);
+            return field + ": " + problem;
         }
     }
 

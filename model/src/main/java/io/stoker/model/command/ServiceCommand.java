@@ -24,6 +24,12 @@ public sealed interface ServiceCommand extends Command {
             Optional<IdempotencyKey> idempotencyKey,
             boolean takesHeldNames)
             implements ServiceCommand {
+        /// The subjects of its outcome.
+        public static final long CREATED = 0;
+
+        public static final long CHANGED = 1;
+        public static final long UNCHANGED = 2;
+
         public PutService(
                 long at, ServiceSpec spec, String by, Optional<IdempotencyKey> idempotencyKey) {
             this(at, spec, by, idempotencyKey, false);

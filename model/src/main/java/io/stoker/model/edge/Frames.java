@@ -62,7 +62,9 @@ public final class Frames implements AutoCloseable {
         /// Why it cannot be done, as text.
         FAILED,
         /// The agent's own lines about a worker, for standard error.
-        NOTES
+        NOTES,
+        /// How many pieces of a [ResumableStream] were read, as a word.
+        CONFIRM
     }
 
     public record Frame(Type type, byte[] bytes) {
@@ -76,7 +78,7 @@ public final class Frames implements AutoCloseable {
         }
     }
 
-    private Frames(Duplex wire) {
+    Frames(Duplex wire) {
         this.wire = wire;
         this.in = new DataInputStream(wire.in());
     }

@@ -17,6 +17,10 @@ public final class AutomaticHold {
             FAILURE_RULE
                     + "a lost key of private variables (restore the controller's ca/, or submit again)";
 
+    public static final String MISSING_SECRET =
+            FAILURE_RULE
+                    + "missing secrets (it starts when `stoker secret set` has set each secret that it names)";
+
     public static final String RESTORED =
             FAILURE_RULE
                     + "restores (a node has run it since the backup; release it to run it again, or cancel it)";

@@ -40,13 +40,19 @@ public enum Capability {
     SEARCH("search.metric", ClusterFeature.SEARCHES, false),
     FRAMEWORK("checkpoint.framework", ClusterFeature.FRAMEWORK_CHECKPOINTS, false),
     BATCH("stoker batch", ClusterFeature.BATCH_INFERENCE, false),
-    NAMED_RESULTS("named results", ClusterFeature.SEALED_RESULTS, false);
+    NAMED_RESULTS("named results", ClusterFeature.SEALED_RESULTS, false),
+    OUTPUT_FILE("output", ClusterFeature.BASE, true),
+    KEEP_LOGS("keepLogs", ClusterFeature.BASE, true),
+    HANG_TIMEOUT("retries.hangTimeout", ClusterFeature.BASE, true),
+    SAVE_REQUESTS("requests to save a checkpoint", ClusterFeature.BASE, true);
 
-    /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
-    /// Controllers set it from [ClusterFeature#NODE_CAPABILITIES] on.
+    /// The label of a node that lacks something: `pod`, `pod-18` from [ClusterFeature#STRICT_PODS]
+    /// on, or `agent-` and the agent's feature level. Controllers set it from
+    /// [ClusterFeature#NODE_CAPABILITIES] on.
     public static final String RUNTIME = "stoker/runtime";
 
     private static final String POD = "pod";
+    private static final String STRICT_POD = "pod-18";
     private static final String AGENT = "agent-";
     private static final SortedMap<String, Integer> LACKED = lackedByRuntime();
 
@@ -70,6 +76,10 @@ public enum Capability {
                 lacked.merge(AGENT + level, one.bit(), Integer::sum);
             }
         }
+        // Below that level, pods take such jobs and ignore these keys.
+        int ignored =
+                OUTPUT_FILE.bit() | KEEP_LOGS.bit() | HANG_TIMEOUT.bit() | SAVE_REQUESTS.bit();
+        lacked.put(STRICT_POD, lacked.getOrDefault(POD, 0) | ignored);
         return Collections.unmodifiableSortedMap(lacked);
     }
 
@@ -121,8 +131,13 @@ public enum Capability {
     }
 
     /// {@return the node, marked as one whose workers are Kubernetes pods}
-    public static NodeSpec withPods(NodeSpec node) {
-        return withRuntime(node, POD);
+    public static NodeSpec withPods(NodeSpec node, int clusterLevel) {
+        return withRuntime(node, ClusterFeature.STRICT_PODS.isOn(clusterLevel) ? STRICT_POD : POD);
+    }
+
+    /// {@return whether [#withPods] has marked the node}
+    public static boolean hasPods(NodeSpec node) {
+        return node.labels().getOrDefault(RUNTIME, "").startsWith(POD);
     }
 
     /// {@return the node, marked with its agent's level if that agent lacks something}
@@ -132,7 +147,7 @@ public enum Capability {
         return withRuntime(node, AGENT + Math.max(level, ClusterFeature.SIMILAR_JOBS.level()));
     }
 
-    /// {@return what a job needs and a pod cannot do}
+    /// {@return what a job needs and a pod cannot do at any level}
     public static int missingInPods(JobSpec job) {
         return neededBy(job) & LACKED.getOrDefault(POD, 0);
     }

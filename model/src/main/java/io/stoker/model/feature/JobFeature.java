@@ -9,6 +9,7 @@ import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.StopRules;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.NamedResources;
@@ -111,11 +112,22 @@ public enum JobFeature {
             "progressPattern",
             field(job -> !job.logs().progressPattern().isEmpty()),
             InPods.IGNORED),
-    KEEP_LOGS("keepLogs", field(job -> job.logs().keepMillis() > 0), InPods.IGNORED),
+    NAMED_OUTPUT_FILE("output", field(JobFeature::namesOutputFile), Capability.OUTPUT_FILE),
+    KEEP_LOGS(
+            "keepLogs",
+            field(job -> job.logs().keepMillis() > 0),
+            Capability.KEEP_LOGS,
+            InPods.IGNORED),
     HANG_TIMEOUT(
-            "retries.hangTimeout", field(job -> job.failures().hangMillis() > 0), InPods.IGNORED),
+            "retries.hangTimeout",
+            field(job -> job.failures().hangMillis() > 0),
+            Capability.HANG_TIMEOUT,
+            InPods.IGNORED),
     CHECKPOINT(
-            "checkpoint", field(job -> !job.stop().checkpointSignal().isEmpty()), InPods.IGNORED),
+            "checkpoint.store",
+            field(job -> !job.stop().checkpointSignal().isEmpty()),
+            InPods.IGNORED),
+    SAVE_REQUESTS("checkpoint", field(JobFeature::needsSaveRequests), Capability.SAVE_REQUESTS),
 
     REQUESTS("requests", field(JobFeature::hasRequests)),
     NODE_SELECTOR("nodeSelector", label(NodeSelector.LABEL)),
@@ -164,7 +176,7 @@ public enum JobFeature {
 
     private static final List<JobFeature> ALL = List.of(values());
 
-    /// What becomes of a feature that keeps a job off no node.
+    /// What becomes of a feature in a pod that runs the job.
     private enum InPods {
         WORKS,
         IGNORED
@@ -180,7 +192,11 @@ public enum JobFeature {
     }
 
     JobFeature(String key, Storage storage, Capability capability) {
-        this(key, storage, capability.bit(), InPods.WORKS);
+        this(key, storage, capability, InPods.WORKS);
+    }
+
+    JobFeature(String key, Storage storage, Capability capability, InPods inPods) {
+        this(key, storage, capability.bit(), inPods);
     }
 
     JobFeature(String key, Storage storage, InPods inPods) {
@@ -324,6 +340,25 @@ public enum JobFeature {
     private static boolean runsBatch(JobSpec job) {
         return job.workload() instanceof Workload.Script script
                 && script.text().equals(BATCH_SCRIPT);
+    }
+
+    /// `sbatch` gives a file to every job that names none.
+    private static boolean namesOutputFile(JobSpec job) {
+        return switch (job.output().file()) {
+            case "", "/dev/null", "slurm-%j.out", "slurm-%A_%a.out" -> false;
+            default -> true;
+        };
+    }
+
+    /// A pod gets USR1 and TERM, and only when it is stopped.
+    private static boolean needsSaveRequests(JobSpec job) {
+        boolean early = job.stop().leadMillis() > 0;
+        return switch (job.stop().checkpointSignal()) {
+            case "" -> false;
+            case "TERM" -> early;
+            case "USR1", StopRules.NO_SIGNAL -> early || job.checkpoint().onNotice();
+            default -> true;
+        };
     }
 
     private static boolean isRightSized(JobSpec job) {

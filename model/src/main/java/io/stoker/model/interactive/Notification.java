@@ -1,6 +1,7 @@
 package io.stoker.model.interactive;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.PrivateVariables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +18,11 @@ public record Notification(List<String> on, String webhook, String to) {
             List.of("started", "requeued", "completed", "failed", "cancelled", "ended", "idle");
 
     private static final String ON = "STOKER_NOTIFY_ON";
-    private static final String WEBHOOK = "STOKER_NOTIFY_WEBHOOK";
     private static final String TO = "STOKER_NOTIFY_TO";
+
+    /// In the environment, the URL or its [#masked] form. A private variable of the same name then
+    /// has the URL.
+    public static final String WEBHOOK = "STOKER_NOTIFY_WEBHOOK";
 
     /// The variables that hold a notification.
     public static final List<String> VARIABLES = List.of(ON, WEBHOOK, TO);
@@ -72,6 +76,18 @@ public record Notification(List<String> on, String webhook, String to) {
         return job.task().isPresent()
                 ? Optional.empty()
                 : of(job.environment()).filter(asked -> asked.wants(event));
+    }
+
+    /// {@return the same with only the scheme, host and port of its webhook}
+    public Notification masked() {
+        return new Notification(
+                on,
+                webhook.replaceFirst("(://[^/?]+).*", "$1/" + PrivateVariables.PLACEHOLDER),
+                to);
+    }
+
+    public boolean isMasked() {
+        return !webhook.isEmpty() && equals(masked());
     }
 
     public void addTo(Map<String, String> variables) {

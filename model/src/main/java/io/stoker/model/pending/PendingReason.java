@@ -18,6 +18,11 @@ public sealed interface PendingReason {
     /// {@return one sentence for people}
     String message();
 
+    /// {@return whether it says that too few GPUs are free}
+    default boolean countsFreeGpus() {
+        return this instanceof Resources || this instanceof Fragmentation;
+    }
+
     /// A reason that is defined beside the feature that causes it.
     non-sealed interface Further extends PendingReason {}
 

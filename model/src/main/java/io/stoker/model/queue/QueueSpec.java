@@ -6,6 +6,8 @@ import io.stoker.model.cost.BudgetWindow;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.measure.IdleAction;
 import io.stoker.model.text.HostList;
+import io.stoker.model.text.Plural;
+import java.math.BigDecimal;
 import java.util.List;
 
 /// A tenant's place: its share of the cluster and its limits.
@@ -107,8 +109,8 @@ public record QueueSpec(
         require("lendGpuMilli", lendGpuMilli, UNLIMITED, MAX_GPU_MILLI);
         if (lendGpuMilli > quotaGpuMilli) {
             throw new IllegalArgumentException(
-                    "queue.lendGpuMilli: expected at most the quota of %d, found %d"
-                            .formatted(quotaGpuMilli, lendGpuMilli));
+                    "queue.lendGpuMilli: expected at most the quota of %s, found %s"
+                            .formatted(gpuText(quotaGpuMilli), gpuText(lendGpuMilli)));
         }
         require("maxGpuMilli", maxGpuMilli, 0, MAX_GPU_MILLI);
         require("maxJobsRunning", maxJobsRunning, 0, MAX_JOBS);
@@ -125,6 +127,11 @@ public record QueueSpec(
                     "queue.budgetWindowMillis: a budget and its window come together, found %d for a budget of %d"
                             .formatted(budgetWindowMillis, budgetGpuMillis));
         }
+    }
+
+    /// {@return thousandths as a number of GPUs, with that word}
+    public static String gpuText(long milli) {
+        return Plural.of(BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString(), "GPU");
     }
 
     /// A queue of weight 1 without limits.

@@ -46,6 +46,28 @@ public final class EngineKey {
                 && ClusterFeature.DEFAULT_ENGINE_KEYS.isOn(featureLevel);
     }
 
+    /// A command that reads its key from a file, which other accounts cannot see in `ps`.
+    ///
+    /// @param text what that file must hold
+    public record InFile(List<String> words, String text) {}
+
+    /// Only a node can make such a file, so [#give] puts the key into the command.
+    ///
+    /// @param job as [#give] returns it
+    /// @param words its command
+    /// @param file where the text will be; SGLang wants a name that ends in `.yaml`
+    /// @return empty unless the engine takes a file
+    public static Optional<InFile> inFile(JobSpec job, List<String> words, String file) {
+        return variable(job.labels())
+                .map(job.environment()::get)
+                .filter(key -> !key.isEmpty())
+                .map(key ->
+                        new InFile(
+                                KnownEngines.withKeyFile(words, key, file),
+                                "api-key: \"" + key + "\""))
+                .filter(moved -> !moved.words().equals(words));
+    }
+
     /// {@return the job as its worker gets it} Its label names the variable for the probes.
     ///
     /// @param key in hexadecimal; empty while the cluster has no signing key

@@ -23,6 +23,11 @@ final class KnownEngines {
                     "(?:-m%1$ssglang\\.launch_server|\\bsglang%1$sserve(?:%1$s[^-\\s\\x00][^\\s\\x00;&|]*+)?)%2$s"
                             .formatted(SPACE, WORD_END));
 
+    private static final String SGLANG_OPTION = "--api-key";
+
+    /// SGLang refuses to start with two such files.
+    private static final Pattern SGLANG_CONFIG = Pattern.compile("--config(?![\\w-])");
+
     private static final Pattern TRITON = Pattern.compile("\\btritonserver(?=" + SPACE + "--)");
 
     /// Triton refuses to start if an API is restricted twice.
@@ -43,7 +48,7 @@ final class KnownEngines {
     /// {@return the workload with the key as the first option of SGLang or Triton} An `--api-key`
     /// of the user comes later, and wins.
     static Workload withKeyOption(Workload workload, String key) {
-        Workload keyed = withWords(workload, SGLANG, List.of("--api-key", key));
+        Workload keyed = withWords(workload, SGLANG, List.of(SGLANG_OPTION, key));
         return command(workload).contains(TRITON_OPTION)
                 ? keyed
                 : withWords(
@@ -55,6 +60,19 @@ final class KnownEngines {
                                         + TRITON_APIS
                                         + ":Authorization=Bearer "
                                         + key));
+    }
+
+    /// {@return a command's words with a file in place of SGLang's option of [#withKeyOption]}
+    static List<String> withKeyFile(List<String> words, String key, String file) {
+        String command = String.join("\0", words);
+        if (SGLANG_CONFIG.matcher(command).find()) {
+            return words;
+        }
+        String escaped = file.replaceAll("[^\\w/.-]", "\\\\$0");
+        String changed =
+                command.replace("\0" + SGLANG_OPTION + "\0" + key, "\0--config\0" + file)
+                        .replace(" " + SGLANG_OPTION + " " + key, " --config " + escaped);
+        return List.of(changed.split("\0", -1));
     }
 
     /// No argument of a program can hold the character that separates them here.

@@ -73,6 +73,10 @@ public record Service(
         return ServiceBuilder.builder(this).scaledDownBy(by).build();
     }
 
+    public boolean differsOnlyInVersion(Service other) {
+        return ServiceBuilder.builder(this).version(other.version).build().equals(other);
+    }
+
     /// {@return whether these bounds are above those to which an operator has scaled it down}
     public boolean exceedsOperatorBounds(int min, int max) {
         return !scaledDownBy.isEmpty()

@@ -54,6 +54,11 @@ public record SettingRow(
         return key.substring(key.indexOf('.') + 1);
     }
 
+    /// {@return its key among a queue's or the policy's settings in a file}
+    public String fileKey() {
+        return experimentKey.isEmpty() ? nameOf(key) : experimentKey;
+    }
+
     public String option() {
         return flag.split(" ")[0];
     }

@@ -41,6 +41,22 @@ public final class SettingTable<R> {
                 .orElseThrow(() -> unknown(key));
     }
 
+    /// {@return a refusal in which each `KEY: ` is spelled as its reader wrote it}
+    ///
+    /// @param name empty for a row that has no other name
+    public String renamed(String refusal, Function<SettingRow, String> name) {
+        String text = refusal;
+        for (SettingRow row : rows) {
+            if (!name.apply(row).isEmpty()) {
+                text =
+                        text.replaceAll(
+                                "(?<!\\S)(\\w+\\.)?" + SettingRow.nameOf(row.key()) + ": ",
+                                name.apply(row) + ": ");
+            }
+        }
+        return text;
+    }
+
     public String get(R resource, SettingRow row) {
         return access.of(row.key()).getter().apply(resource);
     }

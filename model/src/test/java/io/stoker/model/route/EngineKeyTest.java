@@ -11,6 +11,7 @@ import io.stoker.model.feature.JobFeature;
 import io.stoker.model.level.FeatureLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,26 @@ class EngineKeyTest {
                 .isEqualTo(new Workload.Exec(List.of(keyed.split(" "))));
         assertThat(given(List.of("sh", "-c", command)))
                 .isEqualTo(new Workload.Exec(List.of("sh", "-c", keyed)));
+    }
+
+    private static Optional<List<String>> inFile(String... words) {
+        JobSpec job = EngineKey.give(replica(new Workload.Exec(List.of(words))), "c0de");
+        return EngineKey.inFile(job, ((Workload.Exec) job.workload()).argv(), "/a b/key.yaml")
+                .map(EngineKey.InFile::words);
+    }
+
+    @Test
+    void aNodeMovesTheKeyOfSglangIntoAFileUnlessTheCommandNamesOne() {
+        assertThat(inFile("sglang", "serve", "m"))
+                .contains(List.of("sglang", "serve", "m", "--config", "/a b/key.yaml"));
+        assertThat(inFile("sh", "-c", "sglang serve m --api-key own"))
+                .contains(
+                        List.of(
+                                "sh",
+                                "-c",
+                                "sglang serve m --config /a\\ b/key.yaml --api-key own"));
+        assertThat(inFile("sglang", "serve", "--config", "own.yaml")).isEmpty();
+        assertThat(inFile("vllm", "serve", "m")).isEmpty();
     }
 
     @Test

@@ -30,6 +30,12 @@ public interface JournalListener {
     /// call.
     CompletableFuture<StateImage> image();
 
+    /// {@return whether a restart must replay commands that this state, from [#image], holds} A
+    /// regular snapshot is then left out, up to a limit. Called on the snapshot's thread.
+    default boolean needsReplay(StateImage image) {
+        return false;
+    }
+
     /// This member may append from now on (all older commands were handed over), or no longer.
     ///
     /// @param term Raft's term in which it leads or led. Each term has one leader at most, and a

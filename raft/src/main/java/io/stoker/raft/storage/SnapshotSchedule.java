@@ -10,11 +10,17 @@ public final class SnapshotSchedule {
     /// many.
     private static final int MAX_CONFIGURATIONS = 4;
 
+    /// Bounds the log, and the time to replay it, while the listener needs a replay.
+    private static final int MAX_LEFT_OUT = 10;
+
     private final JournalConfig.Limits limits;
     private long commands;
     private long bytes;
     private int configurations;
     private int requested;
+
+    /// Snapshots that were due since the last one that was kept.
+    private long dueInRow;
 
     public SnapshotSchedule(JournalConfig.Limits limits) {
         this.limits = limits;
@@ -42,7 +48,21 @@ public final class SnapshotSchedule {
                 || configurations >= MAX_CONFIGURATIONS;
     }
 
+    /// {@return whether the snapshot that is due must be written, whatever the listener needs}
+    public boolean isRequired() {
+        return requested > 0 || dueInRow >= MAX_LEFT_OUT;
+    }
+
+    /// The last snapshot that was taken is written, and not left out.
+    public void kept() {
+        dueInRow = 0;
+    }
+
     public void taken() {
+        // A replay passes several intervals while one snapshot waits.
+        long intervals =
+                Math.max(commands / limits.snapshotCommands(), bytes / limits.snapshotBytes());
+        dueInRow += Math.max(1, intervals);
         commands = 0;
         bytes = 0;
         configurations = 0;

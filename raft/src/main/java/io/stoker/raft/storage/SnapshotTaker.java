@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
@@ -36,8 +37,12 @@ public final class SnapshotTaker implements AutoCloseable {
     ///
     /// @param commands how many there are up to it
     /// @param image the state there; empty when there is none yet
+    /// @param wanted decides, once the state is there, whether it is written
     public record Moment(
-            TermIndex at, long commands, Optional<CompletableFuture<StateImage>> image) {}
+            TermIndex at,
+            long commands,
+            Optional<CompletableFuture<StateImage>> image,
+            Predicate<StateImage> wanted) {}
 
     /// Takes a snapshot of the moment at which it is called.
     ///
@@ -81,6 +86,12 @@ public final class SnapshotTaker implements AutoCloseable {
             throw new IllegalStateException(
                     "snapshot: expected the state after command %d, found %d"
                             .formatted(moment.commands(), image.appliedIndex()));
+        }
+        if (!moment.wanted().test(image)) {
+            LOG.info(
+                    "Journal snapshot at command {} is left out: the history lacks its commands",
+                    moment.commands());
+            return;
         }
         try {
             long replayedFrom = files.write(moment.at(), image);

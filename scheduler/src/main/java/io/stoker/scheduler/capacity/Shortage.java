@@ -62,10 +62,13 @@ public record Shortage(
         if (fitting + unready.workers() >= workers) {
             return unready.example().orElseThrow();
         }
+        return fitting + fenced >= workers
+                ? new PendingReason.DomainsExclusive(workers, (int) fitting, fenced)
+                : tooFewGpus(workers);
+    }
+
+    PendingReason tooFewGpus(int workers) {
         int fit = (int) fitting;
-        if (fitting + fenced >= workers) {
-            return new PendingReason.DomainsExclusive(workers, fit, fenced);
-        }
         long wantedGpus = (long) workers * gpus.count();
         if (!gpus.fractional() && freeGpus >= wantedGpus) {
             return new PendingReason.Fragmentation(

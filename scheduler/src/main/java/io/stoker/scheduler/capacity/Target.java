@@ -2,6 +2,7 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.pending.PendingReason;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -205,6 +206,15 @@ public final class Target {
 
     /// {@return what is missing now}
     public Shortage shortage() {
+        return shortage(owner.workersBehindFences(realm, gpus), unready());
+    }
+
+    /// {@return the free GPUs that a search sees now, as the reason of a gang that needs more}
+    public PendingReason tooFewGpus(int workers) {
+        return shortage(0, HardwareIndex.Unready.NONE).tooFewGpus(workers);
+    }
+
+    private Shortage shortage(long fenced, HardwareIndex.Unready notReady) {
         long freeMilli = 0;
         long freeGpus = 0;
         int largest = 0;
@@ -225,8 +235,8 @@ public final class Target {
                 freeMilli,
                 freeGpus,
                 largest,
-                owner.workersBehindFences(realm, gpus),
-                unready());
+                fenced,
+                notReady);
     }
 
     /// All shapes that a cycle refuses one after the other share one count.

@@ -76,7 +76,9 @@ public final class Obstacles {
         Exclusions excluded = rules.exclusions(run);
         var view = new RuleView(rules, free);
         if (view.search(excluded, () -> room(placer, job.jobId(), least)).isPresent()) {
+            Target target = free.target(least.realm(), least.worker().gpus());
             room(placer, job.jobId(), least)
+                    .map(why -> view.recount(why, excluded, target, least.workers()))
                     .or(() -> excluded.reason(job.spec(), look(placer, run, least)))
                     .or(excluded::reason)
                     .ifPresent(found::add);

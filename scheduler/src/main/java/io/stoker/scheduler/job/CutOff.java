@@ -88,11 +88,11 @@ public enum CutOff {
         @Override
         public String message() {
             return cutOffs.stream()
-                    .map(each -> "%s (%d %s)".formatted(each.label(), each.limit, each.unit))
+                    .map(each -> "%d %s".formatted(each.limit, each.unit))
                     .collect(
                             Collectors.joining(
-                                    " and ",
-                                    "it may start later because planning reached the limit ",
+                                    " and of ",
+                                    "it may start later because planning reached its limit of ",
                                     ""));
         }
     }

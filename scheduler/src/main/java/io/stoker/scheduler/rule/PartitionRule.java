@@ -6,10 +6,12 @@ import io.stoker.model.queue.JobQueues;
 import io.stoker.model.queue.QueueAdmission;
 import io.stoker.scheduler.reservation.SelectedNodesBusy;
 import io.stoker.scheduler.reservation.Selections;
+import io.stoker.scheduler.running.TenantTree;
 import java.util.List;
 import java.util.Optional;
 
-/// A job runs only on the nodes of its [JobQueues], and not while its partition or QOS is paused.
+/// A job runs only on the nodes of its [JobQueues]. While one of them is paused, it neither starts
+/// nor grows as an elastic gang, but may replace the workers that it loses.
 record PartitionRule(RuleContext context) implements Rule {
 
     /// With the user, because those queues may limit each user.
@@ -20,12 +22,20 @@ record PartitionRule(RuleContext context) implements Rule {
 
     @Override
     public Optional<PendingReason> refuses(Run run) {
-        for (String queue : JobQueues.others(run.spec())) {
-            if (context.tenants().isPaused(queue)) {
-                return context.tenants().tree().pausedBy(queue).map(PendingReason.QueuePaused::new);
-            }
+        return context.tenants().anyPaused()
+                ? pausedBy(run).map(PendingReason.QueuePaused::new)
+                : Optional.empty();
+    }
+
+    /// At older levels, only the planner knew the pause of a job's own queue.
+    private Optional<String> pausedBy(Run run) {
+        TenantTree tree = context.tenants().tree();
+        if (!tree.isNested()) {
+            return tree.pausedBy(JobQueues.others(run.spec()));
         }
-        return Optional.empty();
+        return run.kind() != Run.Kind.GROWTH || run.spec().elastic().active()
+                ? tree.pausedBy(run.spec())
+                : Optional.empty();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.stoker.scheduler.rule;
 
 import io.stoker.model.capacity.Allocation;
+import io.stoker.model.pending.PendingReason;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.capacity.Target;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.TreeMap;
@@ -68,6 +70,14 @@ public final class RuleView {
 
             held.forEach(free::vacate);
         }
+    }
+
+    /// {@return the reason, with only those free GPUs in its count that are not excluded}
+    public PendingReason recount(
+            PendingReason reason, Exclusions excluded, Target target, int workers) {
+        return !excluded.isEmpty() && reason.countsFreeGpus()
+                ? search(excluded, () -> target.tooFewGpus(workers))
+                : reason;
     }
 
     /// @param faulty gets the GPUs of each changed node that are really faulty

@@ -76,6 +76,16 @@ public final class TenantTree {
                 || limiting(first).stream().anyMatch(limiting(second)::contains);
     }
 
+    /// {@return the paused queue that keeps a job from starting} Before 0.6.0, claims, spares and
+    /// promises did not look at its partition or QOS.
+    public Optional<String> pausedBy(JobSpec job) {
+        return nested ? pausedBy(JobQueues.of(job)) : pausedBy(job.queue());
+    }
+
+    public Optional<String> pausedBy(List<String> queues) {
+        return queues.stream().flatMap(queue -> pausedBy(queue).stream()).findFirst();
+    }
+
     /// {@return the nearest paused queue among this one and those above}
     public Optional<String> pausedBy(String queue) {
         for (Tenant one :

@@ -589,4 +589,8 @@ public final class Tenants {
     public boolean isPaused(String queue) {
         return paused > 0 && tree.pausedBy(queue).isPresent();
     }
+
+    public boolean anyPaused() {
+        return paused > 0;
+    }
 }

@@ -30,6 +30,8 @@ public record IssuerConfig(
     /// Stands for every group, and for none.
     private static final String EVERYBODY = "*";
 
+    private static final String ANY_DOMAIN = "any";
+
     public IssuerConfig {
         if (!isPrivate(issuer)) {
             throw new IllegalArgumentException(
@@ -40,6 +42,19 @@ public record IssuerConfig(
                     "oidc.domain: expected one domain such as example.org, found " + domain);
         }
         grants = List.copyOf(grants);
+    }
+
+    /// An issuer may let anybody make an account, so a grant to everybody must say whom it means.
+    ///
+    /// @param setting the value of `oidc.domain`
+    /// @return the domain; empty for none
+    /// @throws IllegalArgumentException that says what was expected
+    public static String domain(String setting, List<Grant> grants) {
+        if (setting.isEmpty() && grants.stream().anyMatch(one -> one.group().equals(EVERYBODY))) {
+            throw new IllegalArgumentException(
+                    "oidc.domain: expected a domain beside the group * in oidc.grants, found none; name yours, such as example.org, or write `any` to admit every account of the issuer");
+        }
+        return setting.equals(ANY_DOMAIN) ? "" : setting;
     }
 
     /// An ID token names the client. An audience that was chosen may restrict access, so it counts

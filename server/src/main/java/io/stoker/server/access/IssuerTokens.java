@@ -57,7 +57,7 @@ final class IssuerTokens {
     private static final long KNOWN_MILLIS = 30_000;
 
     private static final String NO_GRANTS =
-            "the setting oidc.grants is empty; give a group a role there, such as lab=submitter, or everybody with *=viewer";
+            "the setting oidc.grants is empty; give a group a role there, such as lab=submitter, or everybody of oidc.domain with *=viewer";
 
     private static final int MOST_KNOWN = 10_000;
     private static final int FETCH_MILLIS = 3_000;

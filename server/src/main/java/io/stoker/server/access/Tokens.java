@@ -75,6 +75,8 @@ public final class Tokens {
         UNKNOWN,
         /// Over.
         EXPIRED,
+        /// It is valid, but its user is disabled.
+        DISABLED,
         /// It may be valid, but newer than this controller's state.
         NOT_CAUGHT_UP
     }
@@ -97,7 +99,7 @@ public final class Tokens {
                             : "expected a user's token, found one that only runs a gateway");
         }
         return answer instanceof Known(Identity who) && isDisabled(who)
-                ? new Refused(Reason.UNKNOWN, disabledText(who.user()))
+                ? new Refused(Reason.DISABLED, disabledText(who.user()))
                 : answer;
     }
 

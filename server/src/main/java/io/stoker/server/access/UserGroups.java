@@ -4,6 +4,7 @@ import io.stoker.control.Outcome;
 import io.stoker.model.access.User;
 import io.stoker.model.command.ApplySettings;
 import io.stoker.model.command.CarriedJobs;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.UserCommand;
@@ -61,6 +62,7 @@ public final class UserGroups {
     /// Reads the Unix groups of the users whom a command concerns.
     void refreshFor(Command command) {
         switch (command) {
+            case ChangeJobs c -> c.parts().forEach(this::refreshFor);
             case ApplySettings c -> c.parts().forEach(this::refreshFor);
             case ChangeSettings c
                     when c.values()

@@ -4,6 +4,7 @@ import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.model.JobSpec;
 import io.stoker.model.command.CarriedJobs;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.feature.Matrix;
@@ -187,8 +188,17 @@ public final class AdmitCommand implements SiteAdmission {
     }
 
     @Override
+    public boolean checksUpdate(Command command) {
+        return JobUpdate.of(command).isPresent();
+    }
+
+    @Override
     public LongFunction<Command> updated(LongFunction<Command> commandAt) {
         Command command = commandAt.apply(shared.whole().now());
+        if (command instanceof ChangeJobs set
+                && set.parts().stream().anyMatch(this::checksUpdate)) {
+            throw new IllegalStateException("updates that admitCommand checks come one by one");
+        }
         if (!(JobUpdate.of(command).orElse(null) instanceof JobUpdate update)) {
             requireUnchanged(ask(Question.fixed(command, shared.whole().views())));
             return commandAt;

@@ -34,7 +34,7 @@ import java.util.function.Function;
 /// the stored object, changed where the file differs from it, so nothing is lost that is not
 /// printed. Where there is no such object, the file changes one that has only defaults.
 ///
-/// @param shape prints a job's `spec`
+/// @param shape prints the job of a service or schedule
 public record PrintedFile(
         Tree.Entries file,
         Request request,
@@ -236,7 +236,9 @@ public record PrintedFile(
     private Tree.Entries changes(PrintedKeys keys, JobSpec stored, boolean named) {
         PrintedKeys before = printed(shape.apply(stored)).job();
         if (named) {
-            before.put("name", Trees.of(stored.name())).put("labels", Trees.of(stored.labels()));
+            before.drop("labels")
+                    .put("name", Trees.of(stored.name()))
+                    .put("labels", Trees.of(stored.labels()));
         }
         PrintedKeys changed = keys.changedFrom(before);
         // With other GPUs, `from` would take the queue's defaults in place of what the file says.
@@ -252,7 +254,7 @@ public record PrintedFile(
                     "roles: their private variables are not printed; change them in the job's own file");
         }
         if (changes.get("privateEnv").orElse(null) instanceof Tree.Items kept) {
-            for (String name : stored.privateVariables().names()) {
+            for (String name : stored.privateVariables().ofWorkers().names()) {
                 if (kept.values().stream().noneMatch(one -> PrintedKeys.plain(one).equals(name))
                         && at(changes, "env", name).isEmpty()) {
                     changes =

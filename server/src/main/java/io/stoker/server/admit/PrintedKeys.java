@@ -1,5 +1,6 @@
 package io.stoker.server.admit;
 
+import io.stoker.model.LaunchRules;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.route.RouteRules;
 import io.stoker.spec.document.Tree;
@@ -169,6 +170,9 @@ final class PrintedKeys {
         if (keys.get("inputs") instanceof Tree.Items) {
             drop("inputs");
         }
+        if (take("noInputs").filter(flag -> text(flag).equals("true")).isPresent()) {
+            put("inputs", Trees.of("none"));
+        }
         if (keys.get("output") instanceof Tree.Scalar) {
             move("output", "output.file");
         }
@@ -234,8 +238,15 @@ final class PrintedKeys {
                                 .move("text", "run")
                                 .dropEmpty("arguments")
                                 .move("arguments", "args"));
-        return keys.get("workload") instanceof Tree.Entries map && map.get("executor").isEmpty()
-                ? lift("workload")
+        if (!(keys.get("workload") instanceof Tree.Entries map)) {
+            return this;
+        }
+        if (map.get("executor").isEmpty()) {
+            return lift("workload");
+        }
+        // A built-in workload is printed with the default launcher, and its file may name none.
+        return text("launcher").equals(LaunchRules.DEFAULT.launcher().word())
+                ? drop("launcher")
                 : this;
     }
 

@@ -1,6 +1,5 @@
 package io.stoker.server.agents;
 
-import com.google.protobuf.ByteString;
 import io.stoker.protocol.proto.LogChunk;
 import io.stoker.protocol.proto.LogLines;
 import io.stoker.protocol.proto.ReadLines;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /// Asks agents for what their workers printed, and finds the question to each answer. Safe for use
@@ -119,9 +117,7 @@ final class LogQuestions implements NodeLogs {
                         waiting.complete(
                                 new WorkerLines(
                                         m.getKnown(),
-                                        m.getLinesList().stream()
-                                                .<WorkerLines.Line>mapMulti(LogQuestions::lines)
-                                                .toList(),
+                                        m.getLinesList().stream().map(LogQuestions::line).toList(),
                                         m.getNextOffset(),
                                         m.getReachedAt(),
                                         m.getMore(),
@@ -131,21 +127,9 @@ final class LogQuestions implements NodeLogs {
                                         m.getDropped())));
     }
 
-    /// Decoding changes the length of broken UTF-8, so such lines get their offsets here.
-    private static void lines(LogLines.Line m, Consumer<WorkerLines.Line> each) {
-        ByteString text = m.getText();
-        int from = 0;
-        if (!text.isValidUtf8()) {
-            for (int end = 0; end < text.size(); end++) {
-                if (text.byteAt(end) == '\n') {
-                    String line = text.substring(from, end).toStringUtf8();
-                    each.accept(new WorkerLines.Line(m.getOffset() + from, m.getAt(), line, false));
-                    from = end + 1;
-                }
-            }
-        }
-        String rest = text.substring(from).toStringUtf8();
-        each.accept(new WorkerLines.Line(m.getOffset() + from, m.getAt(), rest, m.getOpen()));
+    private static WorkerLines.Line line(LogLines.Line m) {
+        return new WorkerLines.Line(
+                m.getOffset(), m.getAt(), m.getText().toByteArray(), m.getOpen());
     }
 
     /// Ends the open questions, because the agents have left for another leader.

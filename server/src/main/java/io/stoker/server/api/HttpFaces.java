@@ -202,14 +202,15 @@ public final class HttpFaces implements AutoCloseable {
                         user -> UserRoutes.requireKnown(asking, user));
         ForkTurns turns = new ForkTurns();
         JobRoutes jobs = new JobRoutes(asking, events, uploadStore, services, turns);
+        var tunnels = new TunnelRoutes(guarded, whole, caller, tokens::stillLetsIn);
 
         List<ResourceApi> kinds =
                 List.of(
                         jobs,
-                        new JobSetRoutes(asking),
+                        new JobSetRoutes(asking, uploadStore, tunnels::deleteOutputs),
                         new TaskRoutes(guarded.views()),
                         new LogRoutes(guarded),
-                        new TunnelRoutes(guarded, whole, caller, tokens::stillLetsIn),
+                        tunnels,
                         uploads,
                         new EstimateRoutes(guarded, turns),
                         new WhatIfRoutes(guarded, whatIf),

@@ -82,8 +82,8 @@ public final class ChangedResource {
                             Subject.of(IssuerUser.KIND, c.name());
                     case ChangeSettings c -> c.subject();
                     // The events of these two name the resources that they change.
-                    case ChangeJobs c when !c.jobIds().isEmpty() ->
-                            Subject.of(Subject.JOB, c.jobIds().getFirst());
+                    case ChangeJobs c when !c.parts().isEmpty() ->
+                            of(c.parts().getFirst(), views).orElse(null);
                     case ApplySettings _ -> Subject.of(Subject.CLUSTER, "");
                     default -> null;
                 });

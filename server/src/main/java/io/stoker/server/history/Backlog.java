@@ -177,6 +177,11 @@ final class Backlog {
         }
     }
 
+    /// {@return the index that the database is known to have, or after which it needs commands}
+    synchronized long after() {
+        return after;
+    }
+
     synchronized Tables.Position last() {
         return last;
     }

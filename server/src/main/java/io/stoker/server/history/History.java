@@ -139,6 +139,11 @@ public final class History implements AutoCloseable {
         return mayWrite() && stored(image).join();
     }
 
+    /// {@return whether the database may lack commands of this state}
+    public boolean lacks(StateImage image) {
+        return backlog.after() < image.appliedIndex();
+    }
+
     private CompletableFuture<Boolean> stored(Tables.Position position) {
         return backlog.submit(position, _ -> true)
                 .exceptionally(_ -> false)

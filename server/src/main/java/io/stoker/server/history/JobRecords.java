@@ -3,9 +3,11 @@ package io.stoker.server.history;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
 import io.stoker.model.image.JobImage;
+import io.stoker.model.interactive.Notification;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.secret.PrivateNames;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Stores jobs apart from their text, which is the program with its variables. The tasks of an
 /// array share one text, and lists read none. Of private variables, only the names are stored. An
@@ -49,13 +52,19 @@ final class JobRecords {
                         lastHash));
     }
 
+    /// A webhook's values stay, encrypted: its notification may be sent after the job has left the
+    /// state.
     private static JobImage withoutPrivateValues(JobImage job) {
         JobSpec spec = job.spec();
-        return spec.privateVariables().isEmpty()
-                ? job
-                : job.withSpec(
-                        spec.withPrivateVariables(
-                                PrivateVariables.named(spec.privateVariables().names())));
+        if (spec.privateVariables().isEmpty()) {
+            return job;
+        }
+        var kept = new TreeMap<>(spec.privateVariables().encrypted());
+        kept.replaceAll((name, value) ->
+                name.equals(Notification.WEBHOOK) || name.equals(PrivateNames.WEBHOOK_KEY)
+                        ? value
+                        : "");
+        return job.withSpec(spec.withPrivateVariables(new PrivateVariables(kept)));
     }
 
     void write(Connection connection, String onConflict) throws SQLException {

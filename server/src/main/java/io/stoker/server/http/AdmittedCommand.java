@@ -53,7 +53,8 @@ public final class AdmittedCommand {
                     AdmittedCommand::queues,
                     AdmittedCommand::oldDependencies,
                     AdmittedCommand::namedInputs,
-                    AdmittedCommand::privateVariables);
+                    AdmittedCommand::privateVariables,
+                    AdmittedCommand::privateWebhook);
     private static final int MAX_WARNINGS = 20;
 
     /// A key that expires within this time does not spare a job the site's program.
@@ -294,7 +295,7 @@ public final class AdmittedCommand {
                 .forEach((variable, name) -> {
                     if (variable.startsWith(JobSpec.SECRET) && !known.contains(name)) {
                         warnings.add(
-                                "secrets: user %s has no secret %s; run `stoker secret set %2$s` before the job starts, or it fails unless its node has that secret as a file"
+                                "secrets: user %s has no secret %s; run `stoker secret set %2$s`; the job waits for that, unless its node has the secret as a file"
                                         .formatted(job.user(), name));
                     }
                 });
@@ -340,7 +341,7 @@ public final class AdmittedCommand {
         return schedule ? job : NamedInputs.fixed(job, results);
     }
 
-    /// The last check, since the others read the environment.
+    /// After the checks that read the environment.
     private JobSpec privateVariables(JobSpec job) {
         List<String> names = PrivateNames.of(job);
         if (names.isEmpty()) {
@@ -349,6 +350,43 @@ public final class AdmittedCommand {
         if (!ClusterFeature.PRIVATE_VARIABLES.isOn(controller.views().featureLevel())) {
             return beforeUpgrade(job, names);
         }
+        return encrypted(
+                job,
+                "env: private variables such as " + names.getFirst(),
+                cipher -> cipher.encrypted(job, names, earlier));
+    }
+
+    private JobSpec privateWebhook(JobSpec job) {
+        Notification asked = Notification.of(job.environment()).orElse(null);
+        if (asked == null || asked.webhook().isEmpty()) {
+            return job.withPrivateVariables(job.privateVariables().ofWorkers());
+        }
+        if (asked.isMasked()) {
+            if (controller.cipher().flatMap(cipher -> cipher.unmasked(asked, job)).isEmpty()) {
+                throw new ProblemException(
+                        Problem.of(
+                                ProblemCode.INVALID_FIELD,
+                                "notify.webhook: expected the whole URL, found %s; write it again"
+                                        .formatted(asked.webhook())));
+            }
+            return job;
+        }
+        if (!ClusterFeature.PRIVATE_VARIABLES.isOn(controller.views().featureLevel())) {
+            warnings.add(
+                    "notify.webhook: until all controllers are upgraded, the URL is stored in clear text");
+            return job;
+        }
+        return encrypted(
+                job,
+                "notify.webhook: the URL",
+                cipher -> cipher.withEncryptedWebhook(job, asked, earlier));
+    }
+
+    private interface Encryption {
+        JobSpec with(VariableCipher cipher) throws IOException;
+    }
+
+    private JobSpec encrypted(JobSpec job, String what, Encryption encryption) {
         try {
             VariableCipher cipher =
                     controller
@@ -357,13 +395,12 @@ public final class AdmittedCommand {
                                     new IOException(
                                             "this controller keeps no files, and so no key"));
             mask = Optional.of(cipher.mask(job.user()));
-            return cipher.encrypted(job, names, earlier);
+            return encryption.with(cipher);
         } catch (IOException noKey) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.NO_ENCRYPTION_KEY,
-                            "env: private variables such as %s cannot be encrypted: %s"
-                                    .formatted(names.getFirst(), noKey.getMessage())));
+                            "%s cannot be encrypted: %s".formatted(what, noKey.getMessage())));
         }
     }
 

@@ -10,10 +10,13 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.pace.ServedRequest;
 import io.stoker.server.port.Controller;
+import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +44,10 @@ public final class Asking {
     /// @throws ProblemException when the answer is no, when none comes, or when not every
     ///   controller understands the command yet
     public Done ask(LongFunction<Command> commandAt) {
+        return done(await(propose(commandAt)));
+    }
+
+    private CompletableFuture<Outcome> propose(LongFunction<Command> commandAt) {
         ClusterFeature needed = RequiredFeature.of(commandAt.apply(controller.now()));
         int reached = controller.views().featureLevel();
         if (!needed.isOn(reached)) {
@@ -49,23 +56,49 @@ public final class Asking {
                             new Rejection.FeatureOff(
                                     needed.description(), needed.level(), reached)));
         }
-        return done(await(controller.propose(commandAt)));
+        return controller.propose(commandAt);
     }
 
     /// The jobs of a set that stay as they were.
     ///
-    /// @param denied those that the caller may not change
-    public record Refusals(Map<Long, NotAllowedException> denied, Map<Long, Rejection> rejected) {}
+    /// @param denied those whose change was not proposed, with a [NotAllowedException] or a
+    ///   [ProblemException]
+    public record Refusals(Map<Long, RuntimeException> denied, Map<Long, Rejection> rejected) {
 
-    /// Changes the jobs of a set that the caller may change: with one command, or with one for each
-    /// job until every controller understands sets.
-    public Refusals askEach(ChangeJobs set) {
+        /// {@return what a request for this job alone fails with}
+        public Optional<RuntimeException> of(long id, Views views) {
+            return Optional.ofNullable(denied.get(id))
+                    .or(() ->
+                            Optional.ofNullable(rejected.get(id))
+                                    .map(why -> new ProblemException(Problem.of(why, views))));
+        }
+    }
+
+    /// What came of a change to many jobs.
+    ///
+    /// @param warnings for the reply, by job
+    public record Changed(Refusals refusals, Map<Long, List<String>> warnings) {}
+
+    /// Changes the jobs that the caller may change with one command. Each job has its own command
+    /// until every controller understands sets, and where the site's program checks the change.
+    ///
+    /// @param change gives a job's command, whose time is ignored; it may refuse the job with a
+    ///   [ProblemException]
+    public Refusals askEach(List<Long> ids, LongFunction<Optional<Command>> change) {
         var refusals = new Refusals(new HashMap<>(), new HashMap<>());
-        List<Long> ids = allowed(set, set.jobIds().stream().distinct().toList(), refusals);
-        while (ids.size() > 1 && controller.views().has(ClusterFeature.JOB_SETS)) {
-            List<Long> asked = ids;
+        List<Command> parts = new ArrayList<>();
+        for (long id : new LinkedHashSet<>(ids)) {
             try {
-                Outcome outcome = await(controller.propose(at -> set.with(at, asked)));
+                change.apply(id).ifPresent(parts::add);
+            } catch (ProblemException refused) {
+                refusals.denied().put(id, refused);
+            }
+        }
+        parts.removeIf(part -> isDenied(part, refusals));
+        while (fitOneCommand(parts)) {
+            List<Command> asked = List.copyOf(parts);
+            try {
+                Outcome outcome = await(controller.propose(at -> new ChangeJobs(at, asked)));
                 if (outcome instanceof Outcome.Done done) {
                     refusals.rejected().putAll(done.refused());
                 }
@@ -73,37 +106,46 @@ public final class Asking {
                 return refusals;
             } catch (NotAllowedException denied) {
                 // An ended job may have left the state since it was checked.
-                ids = allowed(set, asked, refusals);
-                if (ids.size() == asked.size()) {
+                if (!parts.removeIf(part -> isDenied(part, refusals))) {
                     throw denied;
                 }
             }
         }
-        ids.forEach(id -> askAlone(set, id, refusals));
+        parts.forEach(part -> askAlone(part, refusals));
         return refusals;
     }
 
-    private List<Long> allowed(ChangeJobs set, List<Long> ids, Refusals refusals) {
-        List<Long> allowed = new ArrayList<>();
-        for (long id : ids) {
-            try {
-                controller.requireAllowed(set.part(id));
-                allowed.add(id);
-            } catch (NotAllowedException denied) {
-                refusals.denied().put(id, denied);
-            }
-        }
-        return allowed;
+    private boolean fitOneCommand(List<Command> parts) {
+        return parts.size() > 1
+                && controller.views().has(ClusterFeature.JOB_SETS)
+                && controller
+                        .siteAdmission()
+                        .filter(site -> parts.stream().anyMatch(site::checksUpdate))
+                        .isEmpty();
     }
 
-    private void askAlone(ChangeJobs set, long id, Refusals refusals) {
+    private boolean isDenied(Command part, Refusals refusals) {
         try {
-            switch (await(controller.propose(at -> set.with(at, List.of()).part(id)))) {
-                case Outcome.Refused(Rejection why) -> refusals.rejected().put(id, why);
-                case Outcome other -> done(other);
-            }
+            controller.requireAllowed(part);
+            return false;
         } catch (NotAllowedException denied) {
+            refusals.denied().put(ChangeJobs.jobOf(part), denied);
+            return true;
+        }
+    }
+
+    private void askAlone(Command part, Refusals refusals) {
+        long id = ChangeJobs.jobOf(part);
+        CompletableFuture<Outcome> proposed;
+        try {
+            proposed = propose(at -> ChangeJobs.copy(part, at, id));
+        } catch (NotAllowedException | ProblemException denied) {
             refusals.denied().put(id, denied);
+            return;
+        }
+        switch (await(proposed)) {
+            case Outcome.Refused(Rejection why) -> refusals.rejected().put(id, why);
+            case Outcome other -> done(other);
         }
     }
 

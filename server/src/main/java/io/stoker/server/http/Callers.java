@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.stoker.model.JobSpec;
 import io.stoker.server.access.Identity;
 import java.util.Optional;
 
@@ -16,7 +17,7 @@ public final class Callers {
 
     /// {@return whose a job is that names nobody}
     public static String submitter(Request request) {
-        return named(request, request.query().value("user"), "unknown");
+        return named(request, request.query().value("user"), JobSpec.NO_USER);
     }
 
     private static String named(Request request, Optional<String> claimed, String nobody) {

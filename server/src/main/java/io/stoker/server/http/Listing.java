@@ -4,14 +4,18 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.ListMetadata;
 import io.stoker.api.Page;
+import io.stoker.api.Parts;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One page of a list: reads the parameters, writes the envelope.
 public final class Listing {
@@ -41,6 +45,11 @@ public final class Listing {
     /// {@return the listing of a route that has no `continue`}
     public static Listing unpaged(Request.Query query) {
         return new Listing(limit(query), Optional.empty(), Projection.of(query));
+    }
+
+    /// {@return the listing of a route that has no `limit` either}
+    public static Listing whole(Request.Query query) {
+        return new Listing(MAX_LIMIT, Optional.empty(), Projection.of(query));
     }
 
     /// {@return the page size that the query asks for}
@@ -156,27 +165,64 @@ public final class Listing {
     /// {@return a page that somebody else cut out}
     public <T> Reply envelope(
             String kind, long index, List<T> page, Function<T, Record> shape, Rest rest) {
-        ListMetadata metadata =
-                new ListMetadata(
-                        rest.next().orElse(null),
-                        rest.remaining(),
-                        rest.total(),
-                        Long.toString(index),
-                        warning.orElse(null));
-        // Each item is shaped when it is written, so that only one is in memory.
-        List<Record> items =
-                new AbstractList<>() {
-                    @Override
-                    public Record get(int at) {
-                        return shape.apply(page.get(at));
-                    }
+        return reply(new Page<>(V1, kind, metadata(index, rest), shaped(page, shape)));
+    }
 
-                    @Override
-                    public int size() {
-                        return page.size();
-                    }
-                };
-        return reply(new Page<>(V1, kind, metadata, items));
+    /// {@return the same where `getters` cover the `fields` that are asked for} No item's record is
+    /// made.
+    ///
+    /// @param getters by path, such as `spec.queue`; each gives what a record of `type` would have
+    ///   there
+    public <T> Optional<Reply> envelope(
+            String kind,
+            long index,
+            List<T> page,
+            Class<?> type,
+            Map<String, Function<T, @Nullable Object>> getters,
+            Rest rest) {
+        return projection
+                .flatMap(fields -> fields.direct(type, "", getters))
+                .map(writer ->
+                        Reply.json(
+                                new Page<>(
+                                        V1,
+                                        kind,
+                                        metadata(index, rest),
+                                        shaped(page, item -> Projection.written(item, writer)))));
+    }
+
+    /// {@return a page as [Parts#CSV]}
+    ///
+    /// @param lines the header, and then the rows
+    public Reply csv(String kind, long index, Stream<String> lines, Rest rest) {
+        return Reply.parts(
+                Parts.CSV,
+                new Page<>(V1, kind, metadata(index, rest), List.of()),
+                lines.map(line -> line.getBytes(StandardCharsets.UTF_8)).toList());
+    }
+
+    private ListMetadata metadata(long index, Rest rest) {
+        return new ListMetadata(
+                rest.next().orElse(null),
+                rest.remaining(),
+                rest.total(),
+                Long.toString(index),
+                warning.orElse(null));
+    }
+
+    /// Each item is shaped when it is written, so that only one is in memory.
+    private static <T, R> List<R> shaped(List<T> page, Function<T, R> shape) {
+        return new AbstractList<>() {
+            @Override
+            public R get(int at) {
+                return shape.apply(page.get(at));
+            }
+
+            @Override
+            public int size() {
+                return page.size();
+            }
+        };
     }
 
     /// {@return the reply for a list, whose `items` have only the fields that the query asks for}

@@ -26,6 +26,8 @@ public enum ProblemCode {
             401,
             "The token has expired or was revoked",
             "Ask an administrator for another one; `stoker token create` makes it."),
+    USER_DISABLED(
+            401, "The user is disabled", "The same token works again after `stoker user enable`."),
     NO_OIDC(404, "This cluster has no OpenID Connect issuer", "Sign in with a token."),
     SIGN_IN_PENDING(400, "The sign-in is not confirmed yet", "Ask again after the interval."),
     SIGN_IN_SLOW_DOWN(400, "The issuer is asked too often", "Add 5 seconds to the interval."),

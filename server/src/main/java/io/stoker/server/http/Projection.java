@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The fields that a caller asked for with `fields=metadata.name,status.state`.
@@ -26,7 +27,27 @@ public final class Projection {
     /// A list's items have the same class, so its properties are looked up once.
     private final Map<Class<?>, List<Field>> fieldsByClass = new HashMap<>();
 
-    private record Field(SerializedString name, Property property, Projection below) {}
+    private record Field(SerializedString name, Property property, Projection below) {
+        <T> Optional<Direct<T>> direct(
+                String path, Map<String, Function<T, @Nullable Object>> getters) {
+            if (property.presentWith().isPresent()) {
+                return Optional.empty();
+            }
+            Function<T, @Nullable Object> getter = getters.get(path);
+            if (getter != null) {
+                return Optional.of((item, out, serializers) -> {
+                    out.writeFieldName(name);
+                    below.write(getter.apply(item), out, serializers);
+                });
+            }
+            return below.direct(property.component().getType(), path + ".", getters)
+                    .map(inner ->
+                            (item, out, serializers) -> {
+                                out.writeFieldName(name);
+                                inner.write(item, out, serializers);
+                            });
+        }
+    }
 
     private Projection() {}
 
@@ -74,11 +95,15 @@ public final class Projection {
 
     /// {@return what is left of a value once it is written} No other field is read.
     JsonSerializable applyTo(Record value) {
+        return written(value, this::write);
+    }
+
+    static <T> JsonSerializable written(T item, Direct<T> writer) {
         return new JsonSerializable.Base() {
             @Override
             public void serialize(JsonGenerator out, SerializerProvider serializers)
                     throws IOException {
-                write(value, out, serializers);
+                writer.write(item, out, serializers);
             }
 
             @Override
@@ -92,7 +117,9 @@ public final class Projection {
 
     private void write(@Nullable Object value, JsonGenerator out, SerializerProvider serializers)
             throws IOException {
-        if (children.isEmpty() || value == null) {
+        if (value instanceof String text) {
+            out.writeString(text);
+        } else if (children.isEmpty() || value == null) {
             serializers.defaultSerializeValue(value, out);
         } else if (value instanceof Record owner) {
             out.writeStartObject();
@@ -123,6 +150,37 @@ public final class Projection {
                                 fields.add(
                                         new Field(new SerializedString(name), property, below))));
         return fields;
+    }
+
+    /// Writes the named fields of an item's record without making that record.
+    interface Direct<T> {
+        void write(T item, JsonGenerator out, SerializerProvider serializers) throws IOException;
+    }
+
+    /// {@return empty unless `getters` cover all that is asked for}
+    ///
+    /// @param prefix the path to this part of the record, with its dot
+    /// @param getters by path, such as `spec.queue`; each gives what the record would have there
+    <T> Optional<Direct<T>> direct(
+            Class<?> type, String prefix, Map<String, Function<T, @Nullable Object>> getters) {
+        if (children.isEmpty() || !type.isRecord()) {
+            return Optional.empty();
+        }
+        List<Direct<T>> fields = new ArrayList<>();
+        for (Field field : fieldsOf(type)) {
+            Optional<Direct<T>> value = field.direct(prefix + field.property().name(), getters);
+            if (value.isEmpty()) {
+                return Optional.empty();
+            }
+            fields.add(value.get());
+        }
+        return Optional.of((item, out, serializers) -> {
+            out.writeStartObject();
+            for (Direct<T> field : fields) {
+                field.write(item, out, serializers);
+            }
+            out.writeEndObject();
+        });
     }
 
     /// {@return what is left of the value}

@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.api.Parts;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.server.access.Caller;
@@ -10,6 +11,7 @@ import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -84,6 +86,11 @@ public sealed interface Reply {
     /// {@return a JSON reply}
     static Full json(int status, Object value) {
         return new Full(status, "application/json", Json.bytes(value), Map.of());
+    }
+
+    /// {@return a reply of [Parts] with 200}
+    static Full parts(String contentType, Record head, List<byte[]> rest) {
+        return new Full(200, contentType, Parts.join(Json.bytes(head), rest), Map.of());
     }
 
     /// {@return a text reply with 200}

@@ -157,7 +157,12 @@ public final class Notifier implements AutoCloseable {
 
     private void deliver(Notification asked, PendingNotification pending, JobImage job) {
         try {
-            sender.send(asked, pending, job, webhookKey(job.spec()));
+            Optional<Notification> whole =
+                    asked.isMasked()
+                            ? shell.cipher().flatMap(cipher -> cipher.unmasked(asked, job.spec()))
+                            : Optional.of(asked);
+            sender.send(
+                    whole.orElse(asked), pending, job, whole.flatMap(_ -> webhookKey(job.spec())));
             finish(pending);
         } catch (InterruptedException cancelled) {
             Thread.currentThread().interrupt();
@@ -166,10 +171,10 @@ public final class Notifier implements AutoCloseable {
 
     private Optional<String> webhookKey(JobSpec job) {
         String name = PrivateNames.WEBHOOK_KEY;
-        return (job.privateVariables().names().contains(name)
-                        ? shell.decrypted(job)
-                        : Optional.of(job))
-                .map(known -> known.environment().getOrDefault(name, ""));
+        return !job.environment().containsKey(name)
+                        && job.privateVariables().encrypted().get(name) instanceof String encrypted
+                ? shell.cipher().flatMap(cipher -> cipher.decrypted(name, encrypted))
+                : Optional.of(job.environment().getOrDefault(name, ""));
     }
 
     private void finish(PendingNotification pending) {

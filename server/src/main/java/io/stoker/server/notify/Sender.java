@@ -52,7 +52,8 @@ final class Sender implements AutoCloseable {
         this.rules = rules;
     }
 
-    /// @param key that signs the request, maybe empty; absent when it cannot be decrypted
+    /// @param key that signs the request, maybe empty; absent when it or the URL cannot be
+    ///   decrypted
     void send(Notification asked, PendingNotification pending, JobImage job, Optional<String> key)
             throws InterruptedException {
         Message message = Message.of(pending, job);
@@ -68,7 +69,8 @@ final class Sender implements AutoCloseable {
                     rules.refuses(asked.webhook()).isPresent()
                             ? "its host is not in notifyHosts"
                             : key.isEmpty()
-                                    ? "the controller cannot decrypt " + PrivateNames.WEBHOOK_KEY
+                                    ? "the controller cannot decrypt its URL or "
+                                            + PrivateNames.WEBHOOK_KEY
                                     : post(
                                             new Delivery(
                                                     id.toString(),

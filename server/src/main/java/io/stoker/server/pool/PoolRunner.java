@@ -1,6 +1,7 @@
 package io.stoker.server.pool;
 
 import io.stoker.model.command.PoolCommand;
+import io.stoker.model.image.NodeImage;
 import io.stoker.model.pool.Pool;
 import io.stoker.model.pool.PoolSpec;
 import io.stoker.model.text.HostList;
@@ -22,16 +23,18 @@ public final class PoolRunner implements AutoCloseable {
     private final Controller controller;
     private final BooleanSupplier leads;
     private final Map<Pool.Call, Thread> running = new HashMap<>();
+    private final SavedLogs logs;
     private final Thread thread;
 
-    private PoolRunner(Controller controller, BooleanSupplier leads) {
+    private PoolRunner(Controller controller, BooleanSupplier leads, SavedLogs logs) {
+        this.logs = logs;
         this.controller = controller;
         this.leads = leads;
         this.thread = Thread.ofVirtual().name("stoker-pools").unstarted(this::poll);
     }
 
-    public static PoolRunner start(Controller controller, BooleanSupplier leads) {
-        var runner = new PoolRunner(controller, leads);
+    public static PoolRunner start(Controller controller, BooleanSupplier leads, SavedLogs logs) {
+        var runner = new PoolRunner(controller, leads, logs);
         runner.thread.start();
         return runner;
     }
@@ -42,6 +45,7 @@ public final class PoolRunner implements AutoCloseable {
                 Thread.sleep(POLL_MILLIS);
                 // Before the views are read: a thread ends only after they show its result.
                 running.values().removeIf(one -> !one.isAlive());
+                logs.expire();
                 if (leads.getAsBoolean()) {
                     controller.views().pools().forEach(this::startCalls);
                 }
@@ -62,6 +66,13 @@ public final class PoolRunner implements AutoCloseable {
 
     private void run(PoolSpec pool, Pool.Call call) {
         try {
+            if (!call.resume()) {
+                logs.save(
+                        call.nodes().stream()
+                                .flatMap(name -> controller.views().nodeByName(name).stream())
+                                .map(NodeImage::id)
+                                .toList());
+            }
             // A deposed leader must not stop a node that its successor uses.
             controller.upToDate().get();
             if (controller.views().pools().stream()

@@ -40,6 +40,10 @@ public interface SiteAdmission {
     /// {@return the command to propose instead; the same one if it changes no job}
     LongFunction<Command> updated(LongFunction<Command> commandAt);
 
+    /// {@return whether [#updated] asks the program about this change of one job} It may then not
+    /// be part of a set.
+    boolean checksUpdate(Command command);
+
     /// {@return why the job of some pods is refused} It does not wait, and does not throw.
     CompletableFuture<Optional<String>> refusesPods(JobSpec job);
 }

@@ -3,6 +3,7 @@ package io.stoker.server.port;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Lines of one worker's log, as its node gave them.
@@ -46,21 +47,32 @@ public record WorkerLines(
         return new WorkerLines(false, List.of(), question.offset(), 0, false, problem);
     }
 
-    /// One line, or several if the question was `joined`. Several are always valid UTF-8.
+    /// One line, or several if the question was `joined`.
     ///
     /// @param offset where it begins in the log
     /// @param at when it was written, epoch milliseconds on its node's clock
+    /// @param bytes as the worker wrote them, without the last line end
     /// @param open whether the next one goes on with it: it was too long, or has no end yet
-    public record Line(long offset, long at, String text, boolean open) {
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Line(long offset, long at, byte[] bytes, boolean open) {
+
+        public Line(long offset, long at, String text, boolean open) {
+            this(offset, at, text.getBytes(StandardCharsets.UTF_8), open);
+        }
+
+        public String text() {
+            return new String(bytes, StandardCharsets.UTF_8);
+        }
 
         /// {@return each of its lines alone}
         public List<Line> split() {
             List<Line> lines = new ArrayList<>();
-            String[] texts = text.split("\n", -1);
-            long next = offset;
-            for (String one : texts) {
-                lines.add(new Line(next, at, one, open && lines.size() == texts.length - 1));
-                next += one.getBytes(StandardCharsets.UTF_8).length + 1;
+            for (int from = 0, end = 0; end <= bytes.length; end++) {
+                if (end == bytes.length || bytes[end] == '\n') {
+                    byte[] one = Arrays.copyOfRange(bytes, from, end);
+                    lines.add(new Line(offset + from, at, one, open && end == bytes.length));
+                    from = end + 1;
+                }
             }
             return lines;
         }

@@ -1,5 +1,7 @@
 package io.stoker.server.result;
 
+import io.stoker.model.command.ChangeJobs;
+import io.stoker.model.command.Command;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.result.JobResult;
 import io.stoker.model.result.Part;
@@ -15,10 +17,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 
 /// Seals, copies and deletes single parts, and records that. For one thread.
 public final class PartCopies implements AutoCloseable {
     private final PartSources sources;
+    private final List<Command> deletions = new ArrayList<>();
     private final ResultViews results;
 
     public PartCopies(Controller controller) {
@@ -90,13 +94,20 @@ public final class PartCopies implements AutoCloseable {
     }
 
     /// Deletes a job's result at every place that answers, and then fails if one did not.
+    /// [#recordDeletions] must follow.
     public void delete(JobResult result) throws IOException {
         var failures = new ArrayList<IOException>();
         for (Part part : result.parts().distinct().toList()) {
             for (Place place : part.places()) {
                 try {
                     delete(result, part, place);
-                    drop(result, part, place, "it was deleted, as `stoker delete-outputs` asked");
+                    deletions.add(
+                            new ResultCommand.DropPlace(
+                                    0,
+                                    result.jobId(),
+                                    part.id(),
+                                    place,
+                                    "it was deleted, as `stoker delete-outputs` asked"));
                 } catch (IOException failed) {
                     if (!part.superseded()) {
                         failures.add(
@@ -112,6 +123,15 @@ public final class PartCopies implements AutoCloseable {
         if (!failures.isEmpty()) {
             throw failures.getFirst();
         }
+    }
+
+    /// Strikes the places that [#delete(JobResult)] has emptied from their records.
+    public void recordDeletions() throws IOException {
+        for (List<Command> some :
+                deletions.stream().gather(Gatherers.windowFixed(ChangeJobs.MAX_JOBS)).toList()) {
+            sources.commit(at -> new ChangeJobs(at, some));
+        }
+        deletions.clear();
     }
 
     private void delete(JobResult result, Part part, Place place) throws IOException {

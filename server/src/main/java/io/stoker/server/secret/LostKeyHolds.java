@@ -1,6 +1,7 @@
 package io.stoker.server.secret;
 
 import io.stoker.model.JobState;
+import io.stoker.model.PrivateVariables;
 import io.stoker.model.command.Command;
 import io.stoker.model.feature.AutomaticHold;
 import io.stoker.model.image.JobImage;
@@ -49,13 +50,14 @@ public record LostKeyHolds(
 
     /// One key has encrypted all values of a job.
     private boolean lacksKey(JobImage job) {
-        if (job.spec().privateVariables().isEmpty()
+        PrivateVariables needed = job.spec().privateVariables().ofWorkers();
+        if (needed.isEmpty()
                 || !job.heldBy().isEmpty()
                 || job.state().terminal()
                 || job.state() != JobState.PENDING && job.spec().array().isEmpty()) {
             return false;
         }
-        Map.Entry<String, String> first = job.spec().privateVariables().encrypted().firstEntry();
+        Map.Entry<String, String> first = needed.encrypted().firstEntry();
         return cipher.decrypted(first.getKey(), first.getValue()).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.server.secret;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.PrivateVariables;
+import io.stoker.model.interactive.Notification;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,6 +51,24 @@ public record VariableCipher(EncryptionKeys keys) {
                 .build();
     }
 
+    /// {@return the job with its webhook's URL encrypted, and masked in its environment}
+    public JobSpec withEncryptedWebhook(JobSpec job, Notification asked, PrivateVariables earlier)
+            throws IOException {
+        JobSpec hidden = encrypted(job, List.of(Notification.WEBHOOK), earlier);
+        var variables = new TreeMap<>(hidden.environment());
+        variables.put(Notification.WEBHOOK, asked.masked().webhook());
+        return hidden.withEnvironment(variables);
+    }
+
+    /// {@return a masked notification with its URL; empty when the job has no such URL, or it
+    /// cannot be decrypted}
+    public Optional<Notification> unmasked(Notification masked, JobSpec job) {
+        return Optional.ofNullable(job.privateVariables().encrypted().get(Notification.WEBHOOK))
+                .flatMap(encrypted -> decrypted(Notification.WEBHOOK, encrypted))
+                .map(url -> new Notification(masked.on(), url, masked.to()))
+                .filter(whole -> whole.masked().equals(masked));
+    }
+
     /// {@return the job with all values in its environment; empty when one cannot be decrypted}
     public Optional<JobSpec> decrypted(JobSpec job) {
         if (job.privateVariables().isEmpty()) {
@@ -83,6 +102,12 @@ public record VariableCipher(EncryptionKeys keys) {
                                 .ifPresent(value -> variables.remove(name, value));
                     }
                 });
+        if (!variables.containsKey(Notification.WEBHOOK)) {
+            Notification.of(job.environment())
+                    .filter(asked -> !asked.webhook().isEmpty())
+                    .ifPresent(
+                            asked -> variables.put(Notification.WEBHOOK, asked.masked().webhook()));
+        }
         return job.withEnvironment(variables);
     }
 

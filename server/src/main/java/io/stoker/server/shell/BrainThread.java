@@ -96,6 +96,7 @@ final class BrainThread {
     private final PlanningPace pace = new PlanningPace();
     private final ReportBatches reports = new ReportBatches(System.nanoTime());
     private final OrderSlices orders;
+    private final Fleets fleets;
     private long deferredNanos;
     private final @Nullable Recorder recorder;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
@@ -110,6 +111,7 @@ final class BrainThread {
             Fleets fleets,
             @Nullable Recorder recorder) {
         this.config = config;
+        this.fleets = fleets;
         this.orders = new OrderSlices(fleets::send);
         this.recorder = recorder;
         long suspectMillis = config.brain().suspectAfterMillis();
@@ -470,6 +472,11 @@ final class BrainThread {
     }
 
     private final class Host implements ControllerCore.Host {
+        @Override
+        public boolean logsSaved(int nodeId) {
+            return fleets.mayRemove(nodeId);
+        }
+
         @Override
         public CyclePause cyclePause() {
             return isLarge()

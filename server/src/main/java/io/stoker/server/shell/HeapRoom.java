@@ -4,6 +4,7 @@ import io.stoker.control.settings.MergedSettings;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.JobSpec;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.ChangeSettings;
 import io.stoker.model.command.Command;
 import io.stoker.server.port.Controller.OverloadedException;
@@ -103,6 +104,10 @@ final class HeapRoom {
     /// @throws OverloadedException for a command that adds jobs while there is no room
     void require(long now, Command command, ClusterState state, boolean dryRun) {
         if (command instanceof ApplySettings all) {
+            all.parts().forEach(part -> require(now, part, state, dryRun));
+            return;
+        }
+        if (command instanceof ChangeJobs all) {
             all.parts().forEach(part -> require(now, part, state, dryRun));
             return;
         }

@@ -144,6 +144,11 @@ public final class JournalLink implements JournalPort {
         }
 
         @Override
+        public boolean needsReplay(StateImage image) {
+            return shell.history().filter(history -> history.lacks(image)).isPresent();
+        }
+
+        @Override
         public void leading(boolean leading, long term) {
             shell.leading(leading, term);
         }

@@ -13,6 +13,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.image.StateImage;
 import io.stoker.server.history.History;
+import io.stoker.server.pool.SavedLogs;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.Controller.JournalStats;
 import io.stoker.server.port.Controller.LogPiece;
@@ -123,6 +124,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     /// Sets who reads the logs of nodes whose fleet does not.
     public void attach(NodeLogs reader) {
         fleets.defaultLogs(reader);
+    }
+
+    /// Sets who saves the logs of nodes that leave.
+    public void saveLogsWith(SavedLogs saved) {
+        fleets.saveLogsWith(saved);
     }
 
     /// The journal committed an entry; completes when it is applied.
@@ -347,12 +353,12 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     @Override
     public CompletableFuture<LogPiece> readLog(
             int nodeId, long jobId, long epoch, int rank, long offset, int mostBytes) {
-        return fleets.logsOf(nodeId).piece(nodeId, jobId, epoch, rank, offset, mostBytes);
+        return fleets.piece(nodeId, new WorkerLines.Worker(jobId, epoch, rank), offset, mostBytes);
     }
 
     @Override
     public CompletableFuture<WorkerLines> readLines(WorkerLines.Question question) {
-        return fleets.logsOf(question.nodeId()).lines(question);
+        return fleets.lines(question);
     }
 
     @Override

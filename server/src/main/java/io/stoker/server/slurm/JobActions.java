@@ -14,17 +14,18 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /// Proposes one Slurm command's changes to the asker's own jobs.
@@ -36,57 +37,88 @@ record JobActions(Controller controller, Question question) {
         return report(ids, named(ids), job -> onCurrent(job, action));
     }
 
-    /// Changes the jobs that the ids name in one step, so that none starts in between.
-    ///
-    /// @param wanted whether a job needs the change; it may refuse the job with a [SlurmError]
-    Answer together(List<String> ids, ChangeJobs.Action action, Predicate<JobImage> wanted) {
-        List<List<JobImage>> named = named(ids);
-        Map<Long, RuntimeException> failures = new HashMap<>();
-        List<Long> jobs = new ArrayList<>();
-        for (JobImage job : named.stream().flatMap(List::stream).toList()) {
-            try {
-                if (wanted.test(job)) {
-                    requireOwn(job);
-                    jobs.add(job.id());
-                }
-            } catch (SlurmError refused) {
-                failures.put(job.id(), refused);
-            }
-        }
-        jobs.stream()
-                .gather(Gatherers.windowFixed(ChangeJobs.MAX_JOBS))
-                .forEach(some -> change(action, some, failures));
-        return report(
-                ids,
-                named,
-                job -> {
-                    if (failures.get(job.id()) instanceof RuntimeException failure) {
-                        throw failure;
-                    }
-                });
+    /// {@return the jobs that the ids name, to be changed together}
+    Together together(List<String> ids) {
+        return new Together(ids);
     }
 
-    private void change(
-            ChangeJobs.Action action, List<Long> ids, Map<Long, RuntimeException> failures) {
-        boolean cancels = action == ChangeJobs.Action.CANCEL;
-        var set =
-                new ChangeJobs(
-                        controller.now(), action, ids, question.user(), cancels ? "scancel" : "");
-        try {
-            Asking.Refusals refusals =
-                    ChangeScope.run(
-                            controller,
-                            Optional.empty(),
-                            () -> new Asking(controller).askEach(set));
-            failures.putAll(refusals.denied());
-            // Only a job that has ended meanwhile, perhaps with its array, is not cancelled.
-            if (!cancels) {
-                refusals.rejected()
-                        .forEach((id, why) ->
-                                error(why).ifPresent(error -> failures.put(id, error)));
+    /// Changes jobs in steps of one command each, so that none starts in between. A job that has
+    /// failed takes no further step.
+    final class Together {
+        private final List<String> ids;
+        private final List<List<JobImage>> named;
+        private final Map<Long, JobImage> jobs = new LinkedHashMap<>();
+        private final Map<Long, RuntimeException> failures = new HashMap<>();
+
+        private Together(List<String> ids) {
+            this.ids = ids;
+            this.named = named(ids);
+            named.stream().flatMap(List::stream).forEach(job -> jobs.put(job.id(), job));
+        }
+
+        /// @param change gives a job's command, if it needs one, or throws why it is refused
+        Together change(Function<JobImage, Optional<Command>> change) {
+            propose(change).forEach(this::refuse);
+            return this;
+        }
+
+        /// The same for a command that only the job's owner may give.
+        Together changeOwn(Function<JobImage, Command> change) {
+            return change(job -> {
+                requireOwn(job);
+                return Optional.of(change.apply(job));
+            });
+        }
+
+        void refuse(long id, Rejection why) {
+            error(why).ifPresent(error -> failures.put(id, error));
+        }
+
+        /// {@return the journal's refusals, which are no failures yet}
+        Map<Long, Rejection> propose(Function<JobImage, Optional<Command>> change) {
+            Map<Long, Rejection> rejected = new HashMap<>();
+            List<Long> open =
+                    jobs.keySet().stream().filter(id -> !failures.containsKey(id)).toList();
+            for (List<Long> some :
+                    open.stream().gather(Gatherers.windowFixed(ChangeJobs.MAX_JOBS)).toList()) {
+                try {
+                    Asking.Refusals refusals =
+                            ChangeScope.run(
+                                    controller,
+                                    Optional.empty(),
+                                    () -> {
+                                        some.forEach(failures::remove);
+                                        return new Asking(controller)
+                                                .askEach(some, id -> command(id, change));
+                                    });
+                    failures.putAll(refusals.denied());
+                    rejected.putAll(refusals.rejected());
+                } catch (ProblemException | NotAllowedException | ConflictException refused) {
+                    some.forEach(id -> failures.putIfAbsent(id, refused));
+                }
             }
-        } catch (ProblemException | NotAllowedException | ConflictException refused) {
-            ids.forEach(id -> failures.put(id, refused));
+            return rejected;
+        }
+
+        private Optional<Command> command(long id, Function<JobImage, Optional<Command>> change) {
+            try {
+                return change.apply(
+                        controller.views().job(id).orElse(Objects.requireNonNull(jobs.get(id))));
+            } catch (IllegalArgumentException refused) {
+                failures.put(id, refused);
+                return Optional.empty();
+            }
+        }
+
+        Answer answer() {
+            return report(
+                    ids,
+                    named,
+                    job -> {
+                        if (failures.get(job.id()) instanceof RuntimeException failure) {
+                            throw failure;
+                        }
+                    });
         }
     }
 
@@ -191,24 +223,17 @@ record JobActions(Controller controller, Question question) {
         };
     }
 
-    /// {@return number of what was made or changed}
-    ///
     /// @throws SlurmError only if the job has ended
-    long await(LongFunction<Command> commandAt) {
+    private void await(LongFunction<Command> commandAt) {
         try {
             Outcome outcome = controller.propose(commandAt).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            return switch (outcome) {
-                case Outcome.Done done -> done.subject();
-                case Outcome.Replayed replayed -> replayed.subject();
-                case Outcome.Refused(Rejection rejection) -> {
-                    if (error(rejection).orElse(null) instanceof RuntimeException error) {
-                        throw error;
-                    }
-                    yield 0;
-                }
-                case Outcome.NotLeader() ->
-                        throw new IllegalArgumentException("the leader is changing; try again");
-            };
+            if (outcome instanceof Outcome.NotLeader) {
+                throw new IllegalArgumentException("the leader is changing; try again");
+            }
+            if (outcome instanceof Outcome.Refused(Rejection why)
+                    && error(why).orElse(null) instanceof RuntimeException error) {
+                throw error;
+            }
         } catch (ProblemException refused) {
             throw new IllegalArgumentException(refused.getMessage());
         } catch (ExecutionException failed) {

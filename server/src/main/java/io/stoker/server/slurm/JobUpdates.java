@@ -6,6 +6,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.JobChanges;
 import io.stoker.model.image.JobImage;
 import io.stoker.server.http.QueueChoice;
+import io.stoker.server.view.Views;
 import io.stoker.spec.sbatch.SlurmTimes;
 import java.time.ZoneId;
 import java.util.LinkedHashSet;
@@ -79,25 +80,25 @@ final class JobUpdates {
                 && sizes.isEmpty();
     }
 
-    void apply(JobImage job, JobActions actions) {
-        String by = actions.question().user();
+    Optional<Command> command(JobImage job, Views views, String by) {
         var changes = new TreeMap<>(fields);
         changes.putAll(sizes.changes(job.spec()));
         if (limit.isEmpty() && queue.isEmpty() && changes.isEmpty()) {
-            priority.ifPresent(
-                    value -> actions.await(at -> new Command.SetPriority(at, job.id(), value, by)));
-            return;
+            return priority.stream()
+                    .<Command>mapToObj(value -> new Command.SetPriority(0, job.id(), value, by))
+                    .findAny();
         }
         OptionalLong millis =
                 limit.stream()
                         .mapToLong(change -> change.applyAsLong(job.spec().time().limitMillis()))
                         .findAny();
-        var choice = new QueueChoice(actions.controller().views(), warnings::add);
-        actions.await(
+        var choice = new QueueChoice(views, warnings::add);
+        return Optional.of(
                 choice.update(
-                        job.spec(),
-                        new Command.UpdateJob(0, job.id(), millis, priority, queue, by),
-                        changes));
+                                job.spec(),
+                                new Command.UpdateJob(0, job.id(), millis, priority, queue, by),
+                                changes)
+                        .apply(0));
     }
 
     private String time(String key, String value) {

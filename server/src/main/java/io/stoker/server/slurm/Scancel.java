@@ -1,7 +1,6 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.LaunchRules;
-import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.image.JobImage;
 import io.stoker.server.port.JobSignals;
@@ -11,6 +10,7 @@ import io.stoker.server.port.ScriptCommands.Reply.Answer;
 import io.stoker.server.view.Views;
 import io.stoker.spec.sbatch.SignalNames;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,9 +78,20 @@ record Scancel(Views views, Question question, JobActions actions) {
         } else if (ids.isEmpty()) {
             throw new IllegalArgumentException("No job identification provided");
         }
-        return signal == KILL
-                ? actions.together(ids, ChangeJobs.Action.CANCEL, this::isOpen)
-                : actions.each(ids, job -> act(job, "", signal));
+        return signal == KILL ? cancelAll(ids) : actions.each(ids, job -> act(job, "", signal));
+    }
+
+    /// Only a job that has ended meanwhile, perhaps with its array, is not cancelled.
+    private Answer cancelAll(List<String> ids) {
+        JobActions.Together jobs = actions.together(ids);
+        jobs.propose(job -> {
+            if (!isOpen(job)) {
+                return Optional.empty();
+            }
+            actions.requireOwn(job);
+            return Optional.of(new Command.CancelJob(0, job.id(), question.user(), "scancel"));
+        });
+        return jobs.answer();
     }
 
     static int signal(Question question) {

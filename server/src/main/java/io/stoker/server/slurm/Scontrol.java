@@ -2,8 +2,8 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.DependencyRules;
 import io.stoker.model.checkpoint.ResumeChoice;
-import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
+import io.stoker.model.command.Rejection;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.NodeImage;
@@ -22,11 +22,13 @@ import io.stoker.spec.sbatch.SlurmScript;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -63,18 +65,12 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
             case "ping" -> new Answer(0, "Slurmctld(primary) at stoker is UP\n", "");
             case "show" -> show(rest);
             case "update" -> update(rest);
-            case "hold", "uhold" -> actions.together(ids(rest), ChangeJobs.Action.HOLD, _ -> true);
-            case "release" -> actions.together(ids(rest), ChangeJobs.Action.RELEASE, _ -> true);
-            default ->
-                    actions.each(
-                            ids(rest),
-                            job -> {
-                                boolean held = verb.equals("requeuehold");
-                                requeue(job, held);
-                                if (held) {
-                                    hold(job);
-                                }
-                            });
+            case "hold", "uhold" -> actions.together(ids(rest)).changeOwn(this::hold).answer();
+            case "release" ->
+                    actions.together(ids(rest))
+                            .changeOwn(job -> new Command.ReleaseJob(0, job.id(), question.user()))
+                            .answer();
+            default -> requeue(actions.together(ids(rest)), verb.equals("requeuehold"));
         };
     }
 
@@ -100,33 +96,53 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                                                 String.join(", ", known))));
     }
 
-    private void hold(JobImage job) {
-        actions.act(job, at -> new Command.HoldJob(at, job.id(), question.user()));
+    private Command hold(JobImage job) {
+        return new Command.HoldJob(0, job.id(), question.user());
     }
 
-    private void requeue(JobImage job, boolean held) {
-        String by = question.user();
-        actions.requireOwn(job);
-        if (NoRequeue.of(job.spec())) {
-            throw new SlurmError("Requested operation is presently disabled");
-        }
-        boolean ended = job.state().terminal();
-        if (!ended) {
-            actions.running(job)
-                    .forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
-            try {
-                actions.await(at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
-            } catch (SlurmError endedMeanwhile) {
-                ended = true;
-            }
-        }
-        if (ended || job.tasks().isPresent()) {
-            actions.act(
-                    job,
-                    at ->
-                            new Command.ReopenJob(
-                                    at, job.id(), held, by, false, ResumeChoice.DEFAULT));
-        }
+    private Answer requeue(JobActions.Together jobs, boolean held) {
+        Set<Long> restarted = new HashSet<>();
+        // Arrays that run, and jobs that end meanwhile.
+        Set<Long> reopenedLater = new HashSet<>();
+        jobs.propose(
+                        job -> {
+                            actions.requireOwn(job);
+                            if (NoRequeue.of(job.spec())) {
+                                throw new SlurmError("Requested operation is presently disabled");
+                            }
+                            reopenedLater.remove(job.id());
+                            if (job.state().terminal()) {
+                                return Optional.of(reopen(job, held));
+                            }
+                            if (job.tasks().isPresent()) {
+                                reopenedLater.add(job.id());
+                            }
+                            restarted.add(job.id());
+                            actions.running(job)
+                                    .forEach(one ->
+                                            actions.controller()
+                                                    .tell(one.id(), new JobSignals.Requeue()));
+                            return Optional.of(
+                                    new Command.RequeueJob(
+                                            0, job.id(), question.user(), "scontrol"));
+                        })
+                .forEach((id, why) -> {
+                    if (restarted.contains(id)
+                            && why instanceof Rejection.WrongState wrong
+                            && wrong.state().terminal()) {
+                        reopenedLater.add(id);
+                    } else {
+                        jobs.refuse(id, why);
+                    }
+                });
+        jobs.change(job ->
+                Optional.of(reopen(job, held)).filter(_ -> reopenedLater.contains(job.id())));
+        return (held ? jobs.changeOwn(this::hold) : jobs).answer();
+    }
+
+    private Command reopen(JobImage job, boolean held) {
+        return new Command.ReopenJob(
+                0, job.id(), held, question.user(), false, ResumeChoice.DEFAULT);
     }
 
     private Answer update(List<String> words) {
@@ -147,7 +163,7 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
             throw new IllegalArgumentException(
                     "update: expected JobId=JOB; for nodes use `stoker drain` and `stoker undrain`");
         }
-        List<Consumer<JobImage>> changes = new ArrayList<>();
+        List<Function<JobImage, Command>> changes = new ArrayList<>();
         var updates = new JobUpdates(now, TimeStyle.of(question).zone());
         StringBuilder notes = new StringBuilder();
         pairs.forEach((key, value) -> {
@@ -159,27 +175,26 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                 changes.add(change(key, value));
             }
         });
-        Answer answer =
-                actions.each(
-                        JobIds.split(List.of(ids)),
-                        job -> {
+        JobActions.Together jobs =
+                actions.together(JobIds.split(List.of(ids)))
+                        .change(job -> {
                             if (updates.isEmpty() || !changes.isEmpty()) {
                                 actions.requireOwn(job);
                             }
-                            updates.apply(job, actions);
-                            changes.forEach(change -> change.accept(job));
+                            return updates.command(job, views, question.user());
                         });
+        changes.forEach(jobs::changeOwn);
+        Answer answer = jobs.answer();
         updates.warnings.forEach(
                 warning -> notes.append("scontrol: warning: ").append(warning).append('\n'));
         return new Answer(answer.code(), "", notes + answer.errors(), answer.submitted());
     }
 
-    private Consumer<JobImage> change(String key, String value) {
+    private Function<JobImage, Command> change(String key, String value) {
         String by = question.user();
         if (key.equals("dependency")) {
             DependencyRules rules = dependencies(value);
-            return job ->
-                    actions.act(job, at -> new Command.SetDependencies(at, job.id(), rules, by));
+            return job -> new Command.SetDependencies(0, job.id(), rules, by);
         }
         if (!key.equals("priority")) {
             throw new IllegalArgumentException(

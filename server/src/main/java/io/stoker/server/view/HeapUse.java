@@ -19,6 +19,12 @@ public final class HeapUse {
                     .filter(MemoryPoolMXBean::isCollectionUsageThresholdSupported)
                     .toList();
 
+    private static final List<MemoryPoolMXBean> OLD_POOLS =
+            ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool ->
+                            pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                    .toList();
+
     private HeapUse() {}
 
     /// {@return what the last collections left}
@@ -28,11 +34,7 @@ public final class HeapUse {
 
     /// {@return what the old generation holds now, with its garbage}
     public static long oldBytes() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool ->
-                        pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-                .mapToLong(pool -> pool.getUsage().getUsed())
-                .sum();
+        return OLD_POOLS.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum();
     }
 
     /// {@return a limit that is infinite until a measurement has found half of the heap in use}

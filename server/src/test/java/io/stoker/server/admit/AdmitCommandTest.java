@@ -13,6 +13,7 @@ import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.gang.WorkerSize;
+import io.stoker.model.interactive.Notification;
 import io.stoker.model.queue.QueueSpec;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.GuardedController;
@@ -26,6 +27,7 @@ import io.stoker.server.port.ScriptCommands;
 import io.stoker.server.port.SiteAdmission;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.slurm.SlurmCommands;
+import io.stoker.server.view.NotifyRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +123,26 @@ class AdmitCommandTest {
     }
 
     @Test
+    void aWebhookThatTheProgramSetsEachTimeStaysEncrypted() throws IOException {
+        shell.notifyRules(new NotifyRules(List.of("127.0.0.1:1"), ""));
+        edits("s,/(private),/site,");
+
+        long id =
+                job("notify: {webhook: 'http://127.0.0.1:1/own'}")
+                        .json()
+                        .at("/metadata/id")
+                        .asLong();
+        assertThat(server.post(JOBS + "/" + id + "/update", "{\"priority\": 1}").status())
+                .isEqualTo(200);
+
+        JobSpec stored = shell.views().job(id).orElseThrow().spec();
+        Notification masked = Notification.of(stored.environment()).orElseThrow();
+        assertThat(masked.webhook()).isEqualTo("http://127.0.0.1:1/(private)");
+        assertThat(shell.cipher().orElseThrow().unmasked(masked, stored).map(Notification::webhook))
+                .contains("http://127.0.0.1:1/site");
+    }
+
+    @Test
     void everyWayToSubmitIsRefused() throws IOException {
         program(REFUSE);
 
@@ -158,6 +180,12 @@ class AdmitCommandTest {
         assertRefused(server.post(JOBS + "/1/node-selector", "{\"nodeSelector\":\"a=b\"}"));
         assertRefused(server.post(JOBS + "/1/dependencies", "{\"dependencies\":\"afterany:2\"}"));
         assertRefused(server.post(JOBS + "/2/requeue", ""));
+        assertThat(
+                        server.post(JOBS + "/update", "{\"jobs\": [\"1\", \"2\"], \"priority\": 1}")
+                                .body())
+                .contains("not today");
+        assertThat(server.post(JOBS + "/requeue", "{\"jobs\": [\"1\", \"2\"]}").body())
+                .contains("not today");
         assertRefused(server.post("/api/v1/services/web/scale", "{\"replicas\":3}"));
         assertRefused(server.post("/api/v1/services/web/rollback", "{\"revision\":1}"));
         assertThat(slurm("scontrol", "update", "JobId=1", "Comment=x").errors())

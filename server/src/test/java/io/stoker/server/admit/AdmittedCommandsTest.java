@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.command.ApplySettings;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.ServiceCommand;
 import java.lang.reflect.ParameterizedType;
@@ -52,11 +53,12 @@ class AdmittedCommandsTest {
 
     @Test
     void everyCommandWithAJobIsCovered() {
-        // The constructor of ApplySettings takes only parts without jobs.
+        // The constructors of ApplySettings and ChangeJobs take only parts without jobs.
         assertThat(
                         commands(Command.class)
                                 .filter(type ->
                                         type != ApplySettings.class
+                                                && type != ChangeJobs.class
                                                 && holdsAJob(type, new HashSet<>())))
                 .extracting(Class::getSimpleName)
                 .containsOnly(CARRY.split(" "));

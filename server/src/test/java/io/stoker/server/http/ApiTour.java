@@ -256,6 +256,15 @@ final class ApiTour {
                 POST /api/v1/jobs/hold {'jobs':['999']}
                 POST /api/v1/jobs/release {'jobs':['7_1']}
                 POST /api/v1/jobs/cancel {'jobs':['999'],'reason':'typo'}
+                POST /api/v1/jobs/requeue {'jobs':['999'],'restart':true}
+                POST /api/v1/jobs/update {'jobs':['999'],'priority':'low'}
+                POST /api/v1/jobs/scale {'jobs':['999'],'workers':2}
+                POST /api/v1/jobs/node-selector {'jobs':['999'],'nodeSelector':''}
+                POST /api/v1/jobs/dependencies {'jobs':['999'],'dependencies':''}
+                POST /api/v1/jobs/accept-partial {'jobs':['999']}
+                POST /api/v1/jobs/delete-outputs {'jobs':['999']}
+                GET /api/v1/job-set?jobs=7,999,1&fields=metadata.id
+                GET /api/v1/job-ends?jobs=7,1,999&fields=metadata.id,status.state
                 POST /api/v1/jobs/7/priority {'priority':'high'} => /spec/priority
                 POST /api/v1/jobs/7/dependencies {'dependencies':'afterok:1'} => /spec/dependencies
                 POST /api/v1/jobs/2/scale {'workers':1} => /spec/elastic

@@ -3,11 +3,16 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.api.Parts;
+import io.stoker.model.Cause;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.command.Command;
 import io.stoker.server.access.Identity;
 import io.stoker.server.http.TestServer.Got;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -189,9 +194,56 @@ class JobAccessTest {
         assertThat(door.get(root, path).body()).contains("mine", SECRET, "\"cursor\":null");
         assertThat(door.get(door.let("cy", AccessRole.OPERATOR, "research"), path).status())
                 .isEqualTo(404);
-        for (String bad : List.of("jobs=", "jobs=a", "jobs=1&tasks=x", "jobs=1&cursor=x")) {
+        assertThat(door.get(ben, "/api/v1/lines?follow&jobs=%d.1.0-0".formatted(hers)).status())
+                .isEqualTo(403);
+        assertThat(door.get(root, "/api/v1/lines?jobs=%d.1.0-7,%d.1.".formatted(his, hers)).body())
+                .contains(SECRET)
+                .doesNotContain("mine");
+        assertThat(door.get(root, path + "&ended").body())
+                .contains("\"items\":[]", "\"unfinished\":" + his);
+        for (String bad :
+                List.of(
+                        "jobs=1.1",
+                        "jobs=1.1.x",
+                        "jobs=1.9.",
+                        "jobs=",
+                        "jobs=a",
+                        "jobs=1&tasks=x",
+                        "jobs=1&cursor=x")) {
             assertThat(door.get(root, "/api/v1/lines?" + bad).status()).as(bad).isEqualTo(400);
         }
+    }
+
+    @Test
+    void csvHasAWorkersMessageOnlyForWhoMayReadTheJob() {
+        door.server.cluster.join("n1", Realm.REAL, 8);
+        long job = door.submit(ada, "{\"name\":\"train\",\"run\":\"x\",\"retries\":0}");
+        door.server.cluster.untilRunning(job);
+        long epoch =
+                door.server
+                        .cluster
+                        .controller()
+                        .views()
+                        .job(job)
+                        .orElseThrow()
+                        .attempts()
+                        .getLast()
+                        .epoch();
+        var exit = new WorkerExit(1, Cause.USER_ERROR, SECRET);
+        door.server.cluster.ask(at -> new Command.ReportWorkerExited(at, job, epoch, 0, exit));
+        UnaryOperator<String> csv =
+                token ->
+                        door.server
+                                .get(
+                                        "/api/v1/jobs",
+                                        "Authorization",
+                                        "Bearer " + token,
+                                        "Accept",
+                                        Parts.CSV)
+                                .body();
+
+        assertThat(csv.apply(ada)).contains(",train,default,ada,", SECRET);
+        assertThat(csv.apply(ben)).contains(",train,default,ada,").doesNotContain(SECRET);
     }
 
     @Test

@@ -4,21 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.api.job.JobSubmission;
+import io.stoker.model.JobSpec;
+import io.stoker.model.OutputRules;
+import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.capacity.NamedResources;
 import io.stoker.model.capacity.Realm;
 import io.stoker.model.command.Command;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.level.ClusterFeature;
 import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
+import io.stoker.model.schedule.ScheduleImage;
+import io.stoker.model.service.Service;
 import io.stoker.server.http.TestServer.Got;
 import io.stoker.server.port.ScriptCommands;
 import io.stoker.server.slurm.SlurmCommands;
+import io.stoker.server.view.Views;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every key of the job file against every way to submit and every kind of node, as `job-keys.txt`
 /// lists them.
@@ -59,7 +68,9 @@ class JobKeysTest {
         var labels = new TreeMap<>(Map.of(NodeSelector.KUBERNETES, "true"));
         int pod =
                 server.cluster.join(
-                        Capability.withPods(node("pod").toBuilder().labels(labels).build()));
+                        Capability.withPods(
+                                node("pod").toBuilder().labels(labels).build(),
+                                FeatureLevel.NEWEST));
         server.cluster.ask(
                 at -> new Command.ReportForeignUse(at, pod, 0, 0, 0, 0, NamedResources.NONE));
         server.cluster.join(Capability.withAgent(node("current"), FeatureLevel.NEWEST));
@@ -141,6 +152,87 @@ class JobKeysTest {
         assertThat(found.toString()).as("%s", row).isEqualTo(row.nodes());
     }
 
+    @ParameterizedTest
+    @MethodSource("rows")
+    void whatIsPrintedGivesTheSameWhenTheOriginalIsGone(Row row) {
+        if (row.ways().charAt(WAYS.indexOf("job")) == '+') {
+            assertJobSurvives(file(row, Map.of("held", "true")));
+        }
+        if (row.ways().charAt(WAYS.indexOf("schedule")) == '+') {
+            assertSurvives(file(row, Map.of("name", "j" + ++serial, "schedule", "'@yearly'")));
+        }
+        if (row.ways().charAt(WAYS.indexOf("service")) == '+') {
+            assertSurvives(
+                    file(row, Map.of("name", "j" + ++serial, "kind", "Service", "replicas", "0")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"engineKey: none", "engineKey: MY_KEY", "models: [a], adapters: [b]"})
+    void aPrintedServiceKeepsItsRoute(String route) {
+        assertSurvives(
+                "{kind: Service, name: j%d, replicas: 0, run: work, route: {%s}}"
+                        .formatted(++serial, route));
+    }
+
+    private static void assertJobSurvives(String file) {
+        JsonNode first = post(file).json();
+        cancel(first.at("/metadata/id").asText());
+        // With another time, it is the job of another cluster.
+        Got again = post(first.toString().replaceFirst("(creationTimestamp\":\")\\d", "$10"));
+        if (!first.at("/spec/privateEnv").isEmpty()) {
+            assertThat(again.body()).contains("is not printed");
+            return;
+        }
+        assertThat(again.status()).as(again.body()).isEqualTo(201);
+        cancel(again.json().at("/metadata/id").asText());
+        assertThat(repeated(again.json())).as(file).isEqualTo(repeated(first));
+    }
+
+    /// {@return the stored job, without what a repetition leaves out}
+    private static JobSpec repeated(JsonNode job) {
+        Views views = server.cluster.controller().views();
+        JobSpec spec = views.anyJob(job.at("/metadata/id").asLong()).orElseThrow().spec();
+        return spec.toBuilder()
+                .held(false)
+                .externalId(Optional.empty())
+                .time(TimeRulesBuilder.builder(spec.time()).beginAt(0).build())
+                .build();
+    }
+
+    /// @param file of a service or schedule
+    private static void assertSurvives(String file) {
+        JsonNode first = post(file).json();
+        String name = first.at("/metadata/name").asText();
+        String path =
+                "/api/v1/%ss/%s"
+                        .formatted(first.path("kind").asText().toLowerCase(Locale.ROOT), name);
+        Record stored = stored(name);
+        assertThat(server.send("DELETE", path, "").status()).isLessThan(300);
+
+        Got again = post(first.toString());
+
+        if (!first.at("/spec/job/privateEnv").isEmpty()) {
+            assertThat(again.body()).contains("is not printed");
+            return;
+        }
+        assertThat(again.status()).as(again.body()).isEqualTo(201);
+        assertThat(stored(name)).as(file).isEqualTo(stored);
+        server.send("DELETE", path, "");
+    }
+
+    private static Record stored(String name) {
+        Views views = server.cluster.controller().views();
+        return views.service(name)
+                .<Record>map(Service::spec)
+                .orElseGet(() ->
+                        views.schedules().stream()
+                                .map(ScheduleImage::spec)
+                                .filter(one -> one.name().equals(name))
+                                .findFirst()
+                                .orElseThrow());
+    }
+
     private static char submit(Row row, String way, List<String> replies) {
         String name = "j" + ++serial;
         Got got =
@@ -177,6 +269,17 @@ class JobKeysTest {
                     default -> reply.at("/spec/job");
                 });
         return reply.has("warnings") ? 'w' : '+';
+    }
+
+    @Test
+    void podsIgnoreTheseKeysBelowTheirLevel() {
+        JobSpec job = JobSpec.named("a").withOutput(new OutputRules("log", false));
+        int level = ClusterFeature.STRICT_PODS.level();
+        int needed = Capability.neededBy(job) & ~Capability.HOST_PROGRAMS.bit();
+
+        assertThat(needed & Capability.lackedBy(Capability.withPods(node("k"), level - 1)))
+                .isZero();
+        assertThat(needed & Capability.lackedBy(Capability.withPods(node("k"), level))).isNotZero();
     }
 
     private static char sbatch(Row row, List<String> replies) {

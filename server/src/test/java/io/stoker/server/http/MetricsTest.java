@@ -16,6 +16,7 @@ import io.stoker.model.command.Command;
 import io.stoker.model.command.PodCommand;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.level.FeatureLevel;
 import io.stoker.model.node.NodeSelector;
 import io.stoker.model.node.NodeSpec;
 import io.stoker.model.queue.QueueSpec;
@@ -378,7 +379,8 @@ class MetricsTest {
                                 .leaseMillis(0)
                                 .labels(new TreeMap<>(Map.of(NodeSelector.KUBERNETES, "true")))
                                 .named(two)
-                                .build()));
+                                .build(),
+                        FeatureLevel.NEWEST));
         JobSpec pod =
                 JobSpec.builder("pod")
                         .worker(WorkerRequest.gpus(0).withNamed(one))

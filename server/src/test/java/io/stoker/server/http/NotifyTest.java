@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.stoker.model.JobSpec;
 import io.stoker.model.capacity.Realm;
+import io.stoker.model.command.Command;
 import io.stoker.model.image.PendingNotification;
+import io.stoker.model.interactive.Notification;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.notify.Notifier;
@@ -17,6 +20,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -132,6 +137,60 @@ class NotifyTest {
                             calls.take().substring("/ ".length()));
             assertThat(sent.getFirst("Webhook-Signature")).isEqualTo("v1," + hmac("k", signed));
             assertThat(server.get("/api/v1/jobs/1").json().at("/spec/privateEnv")).hasSize(1);
+        }
+    }
+
+    @Test
+    void theUrlIsMaskedButStillSignsAndGoesToARepeatedJob() throws Exception {
+        try (Notifier _ = notifier("")) {
+            failures.set(0);
+            String url = "http://%s/T0/secret".formatted(host);
+            long first =
+                    server.submit(
+                            "{\"run\":\"true\",\"notify\":{\"webhook\":\"%s\"}}".formatted(url));
+            server.cluster.untilRunning(first);
+            server.cluster.exit(first, 0, 0);
+
+            Headers sent = headers.take();
+            String signed =
+                    String.join(
+                            ".",
+                            sent.getFirst("Webhook-Id"),
+                            sent.getFirst("Webhook-Timestamp"),
+                            calls.take().substring("/T0/secret ".length()));
+            assertThat(sent.getFirst("Webhook-Signature")).isEqualTo("v1," + hmac(url, signed));
+            TestServer.Got shown = server.get("/api/v1/jobs/1");
+            String masked = "http://%s/(private)".formatted(host);
+            assertThat(shown.json().at("/spec/notify/webhook").asText()).isEqualTo(masked);
+            assertThat(shown.json().at("/spec/privateEnv")).isEmpty();
+
+            for (String again : List.of("{\"from\":1}", shown.body())) {
+                long job = server.submit(again);
+                server.cluster.untilRunning(job);
+                server.cluster.exit(job, 0, 0);
+                assertThat(calls.take()).startsWith("/T0/secret ");
+            }
+            String copied = "{\"run\":\"true\",\"notify\":{\"webhook\":\"%s\"}}";
+            assertThat(server.post("/api/v1/jobs", copied.formatted(masked)).body())
+                    .contains("expected the whole URL");
+        }
+    }
+
+    @Test
+    void aUrlThatAnEarlierReleaseStoredInClearTextIsCalled() throws InterruptedException {
+        try (Notifier _ = notifier("")) {
+            var variables = new TreeMap<String, String>();
+            new Notification(List.of("ended"), "http://%s/old".formatted(host), "")
+                    .addTo(variables);
+            JobSpec job = JobSpec.named("old").withEnvironment(variables);
+            server.cluster
+                    .controller()
+                    .propose(at -> new Command.SubmitJob(at, job, Optional.empty()))
+                    .join();
+            server.cluster.untilRunning(1);
+            server.cluster.exit(1, 0, 0);
+
+            assertThat(calls.take()).startsWith("/old ");
         }
     }
 

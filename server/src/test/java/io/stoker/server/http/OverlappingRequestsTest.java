@@ -31,7 +31,7 @@ class OverlappingRequestsTest {
     /// These only add something new, check nothing that a request changes, or store nothing in the
     /// journal. Ratis orders changes of controllers.
     private static final String UNRELATED =
-            "POST /(submit|tasks|scheduler/run)|\\w+ /api/v1/(backup/failure|results/.*/versions|workflows|estimates|what-if|faults|node-tests|tokens|keys|oidc-users|(sessions|oidc|consoles|gateways|routing|controllers)(/.*)?|jobs/.*/(console|outputs(/accept-partial)?))";
+            "POST /(submit|tasks|scheduler/run)|\\w+ /api/v1/(backup/failure|results/.*/versions|workflows|estimates|what-if|faults|node-tests|tokens|keys|oidc-users|(sessions|oidc|consoles|gateways|routing|controllers)(/.*)?|jobs/(accept-partial|delete-outputs)|jobs/.*/(console|outputs(/accept-partial)?))";
 
     private static Site current;
 

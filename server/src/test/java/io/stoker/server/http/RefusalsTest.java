@@ -119,11 +119,18 @@ class RefusalsTest {
         }
 
         assertThat(refusal("PUT", path, "{\"quotaGpuMilli\":1000}", 422))
-                .contains("quotaGpuMilli", "at least 2000", "found 1000", "belowUse");
+                .contains("quotaGpuMilli", "at least 2 GPUs", "found 1 GPU", "belowUse");
         assertThat(refusal("PUT", path, "{\"maxGpuMilli\":1000}", 422))
-                .contains("maxGpuMilli", "at least 2000", "found 1000", "belowUse");
+                .contains("maxGpuMilli", "at least 2 GPUs", "found 1 GPU", "belowUse");
         assertThat(refusal("PUT", path, "{\"maxJobsRunning\":1}", 422))
                 .contains("maxJobsRunning", "at least 2", "found 1", "belowUse");
+        assertThat(
+                        refusal(
+                                "POST",
+                                "/lab",
+                                "{\"kind\":\"Lab\",\"queues\":{\"busy\":{\"quota\":1}}}",
+                                422))
+                .contains("queue busy: quota: expected at least 2 GPUs");
         JsonNode meant =
                 server.send("PUT", "/api/v1" + path, "{\"maxJobsRunning\":1,\"belowUse\":true}")
                         .json();

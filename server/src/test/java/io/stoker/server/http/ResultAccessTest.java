@@ -83,6 +83,27 @@ class ResultAccessTest {
     }
 
     @Test
+    void waitingForAColleaguesJobWarnsThatItGivesNoFiles() {
+        door.server.cluster.join("real", Realm.REAL, 1);
+        long first = submitReader(ada).json().at("/metadata/id").asLong();
+        String job = "{\"run\":\"true\",\"dependencies\":\"afterok:" + first + "\"%s}";
+        String warning = "gets none of its files";
+
+        assertThat(door.send(bob, "POST", "/api/v1/jobs", job.formatted("")).body())
+                .contains(warning);
+        for (TestServer.Got got :
+                List.of(
+                        door.send(ada, "POST", "/api/v1/jobs", job.formatted("")),
+                        door.send(
+                                bob,
+                                "POST",
+                                "/api/v1/jobs",
+                                job.formatted(",\"inputs\":\"none\"")))) {
+            assertThat(got.body()).contains("PENDING").doesNotContain(warning);
+        }
+    }
+
+    @Test
     void aQueueStandsForItsMembers() {
         String admin = door.let("boss", AccessRole.ADMIN);
         door.send(admin, "PUT", "/api/v1/queues/nlp", "{\"admission\":{\"members\":[\"bob\"]}}");

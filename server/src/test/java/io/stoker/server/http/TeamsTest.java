@@ -215,7 +215,9 @@ class TeamsTest {
         String guest = door.let("ada:kim", AccessRole.SUBMITTER);
         assertThat(post(bob, "users/ada/disable", "").status()).isEqualTo(403);
         post(admin, "users/ada/disable", "");
-        assertThat(door.get(ada, "/api/v1/jobs").body()).contains("user ada is disabled");
+        assertThat(door.get(ada, "/api/v1/jobs").body())
+                .contains("user_disabled", "user ada is disabled", "stoker user enable")
+                .doesNotContain("token create");
         assertThat(door.get(guest, "/api/v1/jobs").status()).isEqualTo(401);
         assertThat(post(admin, "jobs", "{'run':'x','user':'ada'}").body()).contains("is disabled");
         assertThat(door.get(bob, "/api/v1/jobs").status()).isEqualTo(200);

@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import io.stoker.model.capacity.GpuRequest;
 import io.stoker.model.capacity.WorkerRequest;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.JobChanges;
 import io.stoker.model.command.ServiceCommand;
@@ -205,6 +206,9 @@ class HeapRoomTest {
             long id = submitTiny("1-1000000", "small");
 
             assertThatThrownBy(() -> ask(2_000, move(id, "default")))
+                    .hasMessageContaining("throttle");
+            assertThatThrownBy(
+                            () -> ask(2_000, new ChangeJobs(2_000, List.of(move(id, "default")))))
                     .hasMessageContaining("throttle");
             assertThatThrownBy(() -> ask(2_000, new Command.PutQueue(2_000, queue, "ada")))
                     .hasMessageContaining("throttle");

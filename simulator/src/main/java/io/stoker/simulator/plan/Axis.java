@@ -43,12 +43,17 @@ public record Axis(String name, long min, long max, boolean time) {
 
     /// {@return a value with what it counts}
     public String text(long value) {
+        return text(number(value));
+    }
+
+    /// {@return the same for a formatted number or range}
+    String text(String amount) {
         if (isNodes() || isSpares()) {
-            return Plural.of(value, ((isSpares() ? "spare" : kind()) + " node").strip());
+            return Plural.of(amount, ((isSpares() ? "spare" : kind()) + " node").strip());
         }
         if (name.startsWith("quota.")) {
-            return "a quota of %s for %s".formatted(Plural.of(value, "GPU"), kind());
+            return "a quota of %s for %s".formatted(Plural.of(amount, "GPU"), kind());
         }
-        return (name.equals("checkpoint") ? "a checkpoint every " : name + " = ") + number(value);
+        return (name.equals("checkpoint") ? "a checkpoint every " : name + " = ") + amount;
     }
 }

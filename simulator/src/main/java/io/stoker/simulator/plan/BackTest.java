@@ -3,6 +3,7 @@ package io.stoker.simulator.plan;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.JobRow;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,9 +15,10 @@ import java.util.function.ToDoubleFunction;
 /// @param verdict one sentence on how far they agree
 /// @param byHalf the earlier and the later half of the jobs, then the later half with each
 ///   statistic multiplied by the factor that makes it right for the earlier half
-
 public record BackTest(
         String verdict,
+        Range meanRange,
+        Range p90Range,
         Line overall,
         List<Line> byHalf,
         List<Line> bySize,
@@ -29,6 +31,33 @@ public record BackTest(
     private static final double NEGLIGIBLE_SECONDS = 5;
 
     private static final int MIN_JOBS_TO_SPLIT = 20;
+
+    /// Spans a simulated wait, the recorded one, and the simulated one corrected by its error on
+    /// each half of the jobs.
+    public record Range(double lowSeconds, double highSeconds) {
+        private static Range of(
+                Line all, List<Line> halves, ToDoubleFunction<Distribution> statistic) {
+            double simulated = statistic.applyAsDouble(all.simulated());
+            var values = new DoubleSummaryStatistics();
+            values.accept(simulated);
+            values.accept(statistic.applyAsDouble(all.recorded()));
+            for (Line half : halves.stream().limit(2).toList()) {
+                double factor =
+                        (statistic.applyAsDouble(half.recorded()) + NEGLIGIBLE_SECONDS)
+                                / (statistic.applyAsDouble(half.simulated()) + NEGLIGIBLE_SECONDS);
+                values.accept(
+                        Math.max(
+                                0, (simulated + NEGLIGIBLE_SECONDS) * factor - NEGLIGIBLE_SECONDS));
+            }
+            return new Range(values.getMin(), values.getMax());
+        }
+
+        private String text() {
+            String low = Plain.span(lowSeconds);
+            String high = Plain.span(highSeconds);
+            return low.equals(high) ? low : low + " to " + high;
+        }
+    }
 
     /// One group of jobs; waits are seconds.
     public record Line(String name, Distribution recorded, Distribution simulated) {
@@ -84,10 +113,13 @@ public record BackTest(
                                 job.recordedWaitSeconds() >= 0 && job.firstWaitSeconds() >= 0)
                         .toList();
         Line overall = line("all", jobs);
+        List<Line> halves = halves(jobs);
         return new BackTest(
                 verdict(overall),
+                Range.of(overall, halves, Distribution::mean),
+                Range.of(overall, halves, Distribution::p90),
                 overall,
-                halves(jobs),
+                halves,
                 grouped(
                         jobs,
                         job ->
@@ -179,6 +211,12 @@ public record BackTest(
         return Math.abs(simulated - recorded) <= Math.max(NEGLIGIBLE_SECONDS, TOLERANCE * recorded)
                 ? 0
                 : Double.compare(simulated, recorded);
+    }
+
+    /// {@return the sentence with which a replay's result begins}
+    public String ranges() {
+        return "With the back-test's error, the mean wait is %s, and the 90th percentile %s."
+                .formatted(meanRange.text(), p90Range.text());
     }
 
     /// {@return whether the simulated waits are too short to agree}

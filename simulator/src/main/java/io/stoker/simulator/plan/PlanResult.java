@@ -50,7 +50,11 @@ public record PlanResult(
     public String headline(Variant variant) {
         return variant.search()
                         .answer()
-                        .map(point -> "The least that meets the goal: " + axis.text(point.value()))
+                        .map(point ->
+                                "The least that meets the goal: "
+                                        + (hasRange(variant.search())
+                                                ? range(variant.search())
+                                                : axis.text(point.value())))
                         .orElse(
                                 "None of the values tried for %s, from %s to %s, meets the goal"
                                         .formatted(
@@ -67,14 +71,7 @@ public record PlanResult(
         List<String> remarks = new ArrayList<>();
         search.answer()
                 .ifPresent(point -> {
-                    remarks.add(
-                            (today.isPresent()
-                                            ? "With the back-test's error: "
-                                            : "95 % interval over the seeds, without the error of the model: ")
-                                    + (today.isPresent() && search.low().equals(search.high())
-                                            ? "the same"
-                                            : interval(search))
-                                    + ".");
+                    remarks.add(origin(search, point));
                     if (point.value() == axis.min() && axis.min() > 1) {
                         remarks.add("That is the start of the range, so less may be enough.");
                     }
@@ -97,7 +94,29 @@ public record PlanResult(
         return remarks;
     }
 
-    public String interval(Search search) {
+    /// {@return whether the back-test supports more than one answer}
+    private boolean hasRange(Search search) {
+        return today.isPresent() && !search.low().equals(search.high());
+    }
+
+    private String range(Search search) {
+        return search.high().isPresent()
+                ? axis.text(interval(search))
+                : axis.text(search.low().orElseThrow()) + " or more";
+    }
+
+    private String origin(Search search, Point answer) {
+        if (today.isEmpty()) {
+            return "95 %% interval over the seeds, without the error of the model: %s."
+                    .formatted(interval(search));
+        }
+        return hasRange(search)
+                ? "That range includes the back-test's error; the model alone gives %s."
+                        .formatted(axis.text(answer.value()))
+                : "With the back-test's error: the same.";
+    }
+
+    private String interval(Search search) {
         return search.low().map(axis::number).orElse("-")
                 + search.high().map(high -> " to " + axis.number(high)).orElse(" or more");
     }

@@ -1,5 +1,8 @@
 package io.stoker.spec.text;
 
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Keeps a spreadsheet from taking users' text in a CSV file for a formula.
@@ -24,6 +27,20 @@ public final class CsvText {
         return cell.startsWith("'") && guard(cell.substring(1)).equals(cell)
                 ? cell.substring(1)
                 : cell;
+    }
+
+    /// {@return the titles in lower case, without a line end}
+    public static <C> String header(List<C> columns, Function<C, String> title) {
+        return row(columns, column -> title.apply(column).toLowerCase(Locale.ROOT));
+    }
+
+    /// {@return one field for each column, without a line end}
+    public static <C> String row(List<C> columns, Function<C, String> cell) {
+        var row = new StringBuilder();
+        for (int at = 0; at < columns.size(); at++) {
+            row.append(at == 0 ? "" : ",").append(field(cell.apply(columns.get(at))));
+        }
+        return row.toString();
     }
 
     /// {@return the text as one field of a line, guarded and quoted as needed}

@@ -16,7 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedNamesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"released-names-0.4.0.txt", "released-names-0.5.0.txt"})
+    @ValueSource(
+            strings = {
+                "released-names-0.4.0.txt",
+                "released-names-0.5.0.txt",
+                "released-names-0.6.0.txt"
+            })
     void everyReleasedNameStays(String file) throws IOException {
         Files.write(
                 Tidy.repository().resolve("tests/rules/target/released-names.txt"),

@@ -54,7 +54,8 @@ class ReleasedPythonApiTest {
             strings = {
                 "released-python-api-0.2.0.txt",
                 "released-python-api-0.3.0.txt",
-                "released-python-api-0.4.0.txt"
+                "released-python-api-0.4.0.txt",
+                "released-python-api-0.6.0.txt"
             })
     void theReleasedApiIsUnchanged(String file) throws Exception {
         List<String> today = describe(Tidy.repository().resolve("python/stoker"));

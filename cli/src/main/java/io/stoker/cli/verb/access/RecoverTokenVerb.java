@@ -32,7 +32,7 @@ public final class RecoverTokenVerb {
                 RecoverTokenVerb::run);
     }
 
-    private static int run(Arguments arguments, Session session) throws IOException {
+    static Path controllerDirectory(Arguments arguments, Session session) {
         Path data = SettingsLoader.loadForClient(arguments, session).dataDirectory();
         if (!Files.isDirectory(data.resolve("journal")) || !Files.isWritable(data)) {
             throw new CliFailure(
@@ -40,8 +40,11 @@ public final class RecoverTokenVerb {
                     "dataDir: expected a controller's directory that you may write to, found %s; run this as the controller's account, or give --data-dir"
                             .formatted(data));
         }
-        Path request = data.resolve(REQUEST);
-        request.toFile().createNewFile();
+        return data;
+    }
+
+    /// Waits until the leader has deleted the request, or withdraws it.
+    static void awaitAnswer(Path request, Path data) throws IOException {
         long began = System.nanoTime();
         while (Files.exists(request) && System.nanoTime() - began < TIMEOUT.toNanos()) {
             LockSupport.parkNanos(100_000_000);
@@ -52,6 +55,13 @@ public final class RecoverTokenVerb {
                     "the controller of %s did not answer; start it, or run this on the leader's machine"
                             .formatted(data));
         }
+    }
+
+    private static int run(Arguments arguments, Session session) throws IOException {
+        Path data = controllerDirectory(arguments, session);
+        Path request = data.resolve(REQUEST);
+        request.toFile().createNewFile();
+        awaitAnswer(request, data);
         session.out()
                 .printf(
                         "%s has a new token, and its earlier ones are revoked%n",

@@ -64,6 +64,7 @@ public final class TokenVerb {
                 revokeVerb(),
                 rotateVerb(),
                 RecoverTokenVerb.verb(),
+                ResumeTokensVerb.verb(),
                 showVerb());
     }
 

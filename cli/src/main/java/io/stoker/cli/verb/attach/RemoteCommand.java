@@ -8,6 +8,7 @@ import io.stoker.client.StokerClient;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Frames.Type;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.List;
 /// @param terminal whether the command gets a pseudo-terminal
 /// @param holds whether the job is one of [Interactive#HOLD], which ends with this command
 public record RemoteCommand(List<String> argv, boolean terminal, boolean holds) {
+    private static final byte CTRL_C = 3;
 
     /// {@return whether standard input is a terminal}
     public static boolean atTerminal(Session session) {
@@ -33,7 +35,18 @@ public record RemoteCommand(List<String> argv, boolean terminal, boolean holds) 
                     "note: on Windows, input is sent line by line. For a full terminal, use `ssh` with the host that `stoker ssh %s` writes."
                             .formatted(job));
         }
-        try (Frames frames = client.jobs().tunnel(job, "exec", rank)) {
+        // A raw terminal does not return to the start of a line by itself.
+        var connection =
+                new ExecConnection(
+                        client,
+                        job,
+                        rank,
+                        raw
+                                ? text -> session.rawErr().print("\r\n" + text + "\r\n")
+                                : session::say);
+        try (connection) {
+            Frames frames = connection.open();
+            session.caller().onSignal(connection::interrupt);
             List<String> words = new ArrayList<>();
             String type = session.environment().getOrDefault("TERM", "");
             words.add(!terminal ? "" : type.isEmpty() ? "xterm" : type);
@@ -42,16 +55,24 @@ public record RemoteCommand(List<String> argv, boolean terminal, boolean holds) 
             words.addAll(argv);
             frames.write(Type.START, words.toArray(String[]::new));
             if (!raw) {
-                return converse(frames, session);
+                return converse(connection, frames, session);
             }
             LocalTerminal.onResize(() -> resize(frames));
             try (LocalTerminal _ = LocalTerminal.raw()) {
-                return converse(frames, session);
+                return converse(connection, frames, session);
             }
         } catch (IOException lost) {
+            if (connection.isInterrupted()) {
+                return ExitCode.INTERRUPTED;
+            }
             throw new CliFailure(
                     ExitCode.UNREACHABLE,
-                    "the connection to job %s was lost, which ends the command".formatted(job));
+                    "the connection to job %s was lost, which ends the command%s"
+                            .formatted(
+                                    job,
+                                    connection.failure().isEmpty()
+                                            ? ""
+                                            : "\n  " + connection.failure()));
         }
     }
 
@@ -63,17 +84,27 @@ public record RemoteCommand(List<String> argv, boolean terminal, boolean holds) 
         }
     }
 
-    private static int converse(Frames frames, Session session) throws IOException {
+    private void sendInput(ExecConnection connection, Frames frames, InputStream input) {
+        byte[] buffer = new byte[64 << 10];
+        try {
+            for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {
+                // A raw terminal sends no signal, so this is the only way to give up.
+                if (terminal && connection.isLost() && count == 1 && buffer[0] == CTRL_C) {
+                    connection.interrupt();
+                }
+                frames.write(Type.DATA, buffer, count);
+            }
+            frames.write(Type.END);
+        } catch (IOException closed) {
+            // The reader reports it.
+        }
+    }
+
+    private int converse(ExecConnection connection, Frames frames, Session session)
+            throws IOException {
         Thread.ofPlatform()
                 .daemon()
-                .start(() -> {
-                    try {
-                        frames.copy(LocalTerminal.stream(session), Type.DATA, () -> {});
-                        frames.write(Type.END);
-                    } catch (IOException closed) {
-                        // The reader reports it.
-                    }
-                });
+                .start(() -> sendInput(connection, frames, LocalTerminal.stream(session)));
         while (true) {
             Frames.Frame frame = frames.read();
             if (frame.type() == Type.EXIT) {

@@ -6,6 +6,7 @@ import static io.stoker.cli.output.Listing.Column.right;
 import io.stoker.api.node.Fault;
 import io.stoker.api.node.FaultInjection;
 import io.stoker.api.node.NewFault;
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -179,7 +180,7 @@ public final class FaultVerb {
                         left("GPU", fault -> fault.spec().gpu()),
                         left("STATE", fault -> fault.status().state()),
                         left("OPENED", fault -> Cells.time(fault.status().openedAt())),
-                        right("FOR", fault -> Spans.age((long) fault.status().openSeconds())),
+                        right("FOR", fault -> CellText.age((long) fault.status().openSeconds())),
                         left("INJECTED", fault -> fault.spec().injected() ? "yes" : "no"),
                         left("MESSAGE", fault -> fault.spec().message())));
     }

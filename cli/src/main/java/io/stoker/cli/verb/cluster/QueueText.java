@@ -4,9 +4,9 @@ import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
 import io.stoker.api.policy.Queue;
+import io.stoker.api.table.CellText;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Spans;
 import io.stoker.model.reason.ReasonText;
 import io.stoker.model.text.Plural;
 import io.stoker.spec.document.Quantities;
@@ -78,8 +78,8 @@ final class QueueText {
             lines.add(
                     "  dollars  %s of %s spent, resets at %s%s"
                             .formatted(
-                                    Cells.dollars(status.spentDollars()),
-                                    Cells.dollars(spec.budgetDollars()),
+                                    CellText.dollars(status.spentDollars()),
+                                    CellText.dollars(spec.budgetDollars()),
                                     status.dollarsRefillAt(),
                                     mode));
         }
@@ -207,6 +207,6 @@ final class QueueText {
 
     private static String oldest(Queue queue) {
         Double seconds = queue.status().oldestPendingSeconds();
-        return seconds == null ? "" : Spans.age(seconds.longValue());
+        return seconds == null ? "" : CellText.age(seconds.longValue());
     }
 }

@@ -11,11 +11,13 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.SettingOptions;
 import io.stoker.client.Query;
 import io.stoker.client.Queues;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
+import io.stoker.model.queue.QueueSettings;
 import java.util.List;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Model.CommandSpec;
@@ -114,7 +116,9 @@ public final class QueueVerb {
                 requireChange(wanted);
                 client.queues().get(queue);
             }
-            Reply<Queue> changed = client.queues().put(queue, wanted);
+            Reply<Queue> changed =
+                    SettingOptions.send(
+                            QueueSettings.TABLE, () -> client.queues().put(queue, wanted));
             print(arguments, session, changed);
             InheritanceText.warning(changed.value(), arguments::has).ifPresent(session::say);
             if (arguments.has("--owns")

@@ -7,6 +7,7 @@ import io.stoker.api.cluster.Cluster;
 import io.stoker.api.cluster.ControllerMember;
 import io.stoker.api.cost.ClusterCost;
 import io.stoker.api.explain.PolicySummary;
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
@@ -14,7 +15,6 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
@@ -105,7 +105,7 @@ public final class StatusVerb extends NamedVerb {
                         cluster.version(),
                         client.connection().server(),
                         state,
-                        Spans.age((long) cluster.uptimeSeconds()));
+                        CellText.age((long) cluster.uptimeSeconds()));
         line(session, "nodes", nodes(cluster.nodes()));
         line(session, "GPUs", gpus(cluster.gpus()));
         line(session, "jobs", jobs(cluster.jobs()));
@@ -118,7 +118,7 @@ public final class StatusVerb extends NamedVerb {
                             Locale.ROOT,
                             "$%.4f a second (%s an hour)%s",
                             cost.knownDollarsPerSecond(),
-                            Cells.dollars(cost.knownDollarsPerSecond() * 3_600),
+                            CellText.dollars(cost.knownDollarsPerSecond() * 3_600),
                             cost.unpricedGpus() == 0
                                     ? ""
                                     : ", and "

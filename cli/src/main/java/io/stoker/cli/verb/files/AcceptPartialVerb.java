@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.api.JobOutcomes.JobOutcome;
 import io.stoker.client.Jobs;
 import java.util.List;
 
@@ -13,8 +14,17 @@ public final class AcceptPartialVerb extends JobResultVerb {
     }
 
     @Override
-    String change(Jobs jobs, String id) {
+    void change(Jobs jobs, String id) {
         jobs.acceptPartial(id);
+    }
+
+    @Override
+    List<JobOutcome> changeAll(Jobs jobs, List<String> ids) {
+        return jobs.acceptPartialAll(ids);
+    }
+
+    @Override
+    String done(String id) {
         return "The result of job %s is now what can be read of it.".formatted(id);
     }
 }

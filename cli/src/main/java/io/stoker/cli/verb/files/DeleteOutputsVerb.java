@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.api.JobOutcomes.JobOutcome;
 import io.stoker.client.Jobs;
 import java.util.List;
 
@@ -13,8 +14,17 @@ public final class DeleteOutputsVerb extends JobResultVerb {
     }
 
     @Override
-    String change(Jobs jobs, String id) {
+    void change(Jobs jobs, String id) {
         jobs.deleteOutputs(id);
+    }
+
+    @Override
+    List<JobOutcome> changeAll(Jobs jobs, List<String> ids) {
+        return jobs.deleteOutputsAll(ids);
+    }
+
+    @Override
+    String done(String id) {
         return "Deleted the outputs of job %s.".formatted(id);
     }
 }

@@ -58,11 +58,11 @@ final class CheckpointText {
                         Cells.text(saved.path()));
     }
 
-    /// {@return the nodes that keep the checkpoint; empty when none does}
+    /// {@return the nodes that keep the checkpoint}
     static String kept(JobStatus.Checkpoint saved) {
         List<String> nodes = saved.keptOn();
         return nodes.isEmpty()
-                ? ""
+                ? "on no node"
                 : "on " + String.join(", ", nodes) + (nodes.size() == 1 ? " only" : "");
     }
 

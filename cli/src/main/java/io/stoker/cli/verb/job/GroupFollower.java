@@ -5,6 +5,8 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.log.LineChoice;
 import io.stoker.cli.verb.log.LinePages;
+import io.stoker.cli.verb.log.LogSet;
+import io.stoker.client.Logs;
 import io.stoker.client.Query;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// Prints the logs of an array's tasks or a service's replicas as they grow. The controller tells
-/// which of them changed.
+/// which of them changed, and one request reads those.
 final class GroupFollower {
     private final Reconnect reconnect;
     private final Session session;
@@ -45,7 +47,7 @@ final class GroupFollower {
         LogChanges await(Query query, long millis);
     }
 
-    private record Log(long attempt, LinePages pages) {}
+    private record Log(String id, long attempt, LinePages pages) {}
 
     /// @param kind as in [LogSource]
     GroupFollower(
@@ -127,7 +129,7 @@ final class GroupFollower {
         for (long attempt = last + 1; attempt <= source.attempt(); attempt++) {
             var pages = new LinePages(reconnect.client(), session, id, attempt, choice);
             open.computeIfAbsent(id, _ -> new ArrayList<>())
-                    .add(new Log(attempt, pages.labelled(kind).noting(loss)));
+                    .add(new Log(id, attempt, pages.labelled(kind).noting(loss)));
         }
         if (open.containsKey(id)) {
             due.add(id);
@@ -138,26 +140,24 @@ final class GroupFollower {
     ///
     /// @return whether anything was printed
     private boolean readDue(boolean ended) {
+        List<Log> logs =
+                due.stream().flatMap(id -> Objects.requireNonNull(open.get(id)).stream()).toList();
+        List<LinePages> places = logs.stream().map(Log::pages).toList();
+        due.clear();
+        var set = new LogSet(reconnect.client(), session, 0, choice);
         boolean moved = false;
-        for (String id : List.copyOf(due)) {
-            due.remove(id);
-            LogSource job = Objects.requireNonNull(known.get(id));
-            List<Log> logs = Objects.requireNonNull(open.get(id));
-            for (Log log : List.copyOf(logs)) {
-                boolean over = ended || !job.runs() || log.attempt() < job.attempt();
-                Page page = read(log.pages(), over);
-                moved |= page.moved();
-                if (page.last()) {
-                    logs.remove(log);
-                } else if (over || !page.watched()) {
-                    due.add(id);
-                }
+        int next = 0;
+        while (next < logs.size() && !session.out().checkError()) {
+            List<LinePages> rest = places.subList(next, places.size());
+            Optional<List<Logs.Page>> pages =
+                    LogFollower.read(reconnect, () -> set.nextPages(rest));
+            if (pages.isEmpty()) {
+                Log log = logs.get(next++);
+                settle(log, isOver(log, ended), false);
             }
-            if (logs.isEmpty()) {
-                open.remove(id);
-            }
-            if (session.out().checkError()) {
-                break;
+            for (Logs.Page page : pages.orElse(List.of())) {
+                Log log = logs.get(next++);
+                moved |= print(log, page, isOver(log, ended));
             }
         }
         if (moved) {
@@ -166,20 +166,35 @@ final class GroupFollower {
         return moved;
     }
 
-    private record Page(boolean moved, boolean last, boolean watched) {}
+    private boolean isOver(Log log, boolean ended) {
+        LogSource job = Objects.requireNonNull(known.get(log.id()));
+        return ended || !job.runs() || log.attempt() < job.attempt();
+    }
 
-    private Page read(LinePages pages, boolean over) {
-        boolean moved = false;
-        Optional<Boolean> more;
-        do {
+    /// A long log that is over is printed to its end, before that of a later attempt.
+    private boolean print(Log log, Logs.Page page, boolean over) {
+        LinePages pages = log.pages();
+        boolean first = pages.printNext(page);
+        Optional<Boolean> more =
+                LogFollower.read(reconnect, pages::watchOtherRanks).map(any -> any || first);
+        boolean moved = more.orElse(first);
+        while (more.orElse(false) && over && !pages.isComplete() && !session.out().checkError()) {
             more = LogFollower.read(reconnect, pages::watch);
-            moved |= more.orElse(false);
-        } while (more.orElse(false)
-                && over
-                && pages.end().isEmpty()
-                && !session.out().checkError());
-        boolean answered = more.isPresent();
-        return new Page(
-                moved, pages.end().isPresent() || !answered && over, answered && pages.isWatched());
+        }
+        settle(log, over, more.isPresent());
+        return moved;
+    }
+
+    /// Closes the log, or notes whether to read it again without a word from the controller.
+    private void settle(Log log, boolean over, boolean answered) {
+        if (log.pages().isComplete() || over && !answered) {
+            List<Log> logs = Objects.requireNonNull(open.get(log.id()));
+            logs.remove(log);
+            if (logs.isEmpty()) {
+                open.remove(log.id());
+            }
+        } else if (over || !answered || !log.pages().isWatched()) {
+            due.add(log.id());
+        }
     }
 }

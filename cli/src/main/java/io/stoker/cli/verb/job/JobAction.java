@@ -14,25 +14,30 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.ChangedJobs;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.JobNames;
+import io.stoker.cli.verb.JobReads;
+import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.requeue.RequeueOptions;
 import io.stoker.cli.verb.workflow.WorkflowVerb;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
-import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Verbs that change jobs: `cancel`, `hold`, `release`, `requeue`.
@@ -87,7 +92,7 @@ public record JobAction(Kind kind) implements Verb {
         }
         if (kind == Kind.CANCEL) {
             examples.add("stoker cancel --user ada");
-            examples.add("stoker jobs --state PENDING -o name | xargs stoker cancel");
+            examples.add("stoker jobs --mine --grep sweep -o name | xargs stoker cancel");
         }
         return examples;
     }
@@ -185,19 +190,54 @@ public record JobAction(Kind kind) implements Verb {
                 words,
                 kind == Kind.REQUEUE ? JobNames.Match.ONLY : JobNames.Match.UNFINISHED,
                 ids -> {
-                    // A requeue may ask a question about each job.
-                    if (kind == Kind.REQUEUE || ids.size() == 1 && !ofUser) {
+                    if (ids.size() == 1 && !ofUser) {
                         return (id, _) -> changeOne(jobs, id, arguments, session);
                     }
-                    Iterator<JobOutcome> outcomes = changeAll(jobs, ids, arguments).iterator();
-                    return (_, inRange) ->
-                            report(
+                    Map<String, RuntimeException> unasked = new HashMap<>();
+                    var changed =
+                            new ChangedJobs(
                                     jobs,
-                                    outcomes.next(),
-                                    ofUser || inRange && kind == Kind.CANCEL,
-                                    arguments,
-                                    session);
+                                    kind == Kind.REQUEUE
+                                            ? requeueAll(jobs, ids, unasked, arguments, session)
+                                            : changeAll(jobs, ids, arguments));
+                    return (id, inRange) -> {
+                        if (unasked.get(id) instanceof RuntimeException failure) {
+                            throw failure;
+                        }
+                        report(
+                                changed,
+                                id,
+                                ofUser || inRange && kind == Kind.CANCEL,
+                                arguments,
+                                session);
+                    };
                 });
+    }
+
+    /// A person may answer differently for each job.
+    ///
+    /// @param unasked gets the jobs that are left out, and why
+    private static List<JobOutcome> requeueAll(
+            Jobs jobs,
+            List<String> ids,
+            Map<String, RuntimeException> unasked,
+            Arguments arguments,
+            Session session) {
+        var reads = new JobReads(jobs, ids);
+        Map<RequeueRequest, List<String>> groups = new LinkedHashMap<>();
+        for (String id : ids) {
+            try {
+                groups.computeIfAbsent(
+                                RequeueOptions.read(arguments, session, jobs, () -> reads.get(id)),
+                                _ -> new ArrayList<>())
+                        .add(id);
+            } catch (CliFailure | ClientException failure) {
+                unasked.put(id, failure);
+            }
+        }
+        return groups.entrySet().stream()
+                .flatMap(group -> jobs.requeueAll(group.getValue(), group.getKey()).stream())
+                .toList();
     }
 
     private void changeOne(Jobs jobs, String id, Arguments arguments, Session session) {
@@ -209,15 +249,16 @@ public record JobAction(Kind kind) implements Verb {
                                     ? jobs.forceCancel(id, reason)
                                     : jobs.cancel(id, reason);
                     case REQUEUE ->
-                            jobs.requeueWith(id, RequeueOptions.read(arguments, session, jobs, id));
+                            jobs.requeueWith(
+                                    id,
+                                    RequeueOptions.read(
+                                            arguments, session, jobs, () -> jobs.get(id)));
                     case HOLD -> jobs.hold(id);
                     case RELEASE -> jobs.release(id);
                 };
         Job job = reply.value();
-        if (kind == Kind.REQUEUE) {
-            warn(job, arguments, session);
-        }
-        String done = leftAlone(job, arguments) ? job.status().state() : kind.done;
+        warn(job.warnings(), session);
+        String done = leftAlone(job.status().state(), arguments) ? job.status().state() : kind.done;
         JobColumns.print(
                 arguments, session, reply, () -> say(session, id, job.metadata().name(), done));
     }
@@ -228,33 +269,27 @@ public record JobAction(Kind kind) implements Verb {
                     jobs.cancelAll(ids, arguments.textOrNull("--reason"), arguments.has("--force"));
             case HOLD -> jobs.holdAll(ids);
             case RELEASE -> jobs.releaseAll(ids);
-            case REQUEUE -> throw new IllegalStateException("jobs are requeued one by one");
+            case REQUEUE -> throw new IllegalStateException("a requeue has options for each job");
         };
     }
 
     /// @param listed whether the job comes from a list, so that it may have ended since
     private void report(
-            Jobs jobs, JobOutcome outcome, boolean listed, Arguments arguments, Session session) {
-        if (outcome.job().isEmpty()) {
-            throw CliFailure.usage("expected a name or id, found an empty one");
-        }
-        if (outcome.problem() != null) {
-            ClientException refused = ClientException.of(RecordJson.write(outcome.problem()));
-            if (!listed || refused.kind() != ClientException.Kind.CONFLICT) {
-                throw refused;
-            }
-        }
+            ChangedJobs changed, String id, boolean listed, Arguments arguments, Session session) {
+        JobOutcome outcome = changed.outcome(id, listed);
+        warn(outcome.warnings(), session);
         OutputFormat format = Listing.format(arguments);
         if (format.forPeople()) {
+            String state = Cells.text(outcome.state());
             say(
                     session,
-                    outcome.job(),
+                    id,
                     Cells.text(outcome.name()),
-                    listed ? Cells.text(outcome.state()) : kind.done);
+                    listed || leftAlone(state, arguments) ? state : kind.done);
         } else if (format == OutputFormat.NAME) {
             session.out().println("job/" + outcome.id());
         } else {
-            JobColumns.print(arguments, session, jobs.get(outcome.job()), () -> {});
+            JobColumns.print(arguments, session, changed.job(outcome), () -> {});
         }
     }
 
@@ -275,7 +310,11 @@ public record JobAction(Kind kind) implements Verb {
                                             .collect(Collectors.joining(" "))));
         }
         Jobs jobs = client.jobs();
-        Query own = Query.NONE.with("user", user).with("withoutTasks", "true");
+        Query own =
+                Query.NONE
+                        .with("user", user)
+                        .with("withoutTasks", "true")
+                        .with("fields", "metadata.id");
         var ids = new LinkedHashSet<String>();
         for (String state : List.of("PENDING", "active")) {
             jobs.pages(
@@ -291,13 +330,11 @@ public record JobAction(Kind kind) implements Verb {
         return List.copyOf(ids);
     }
 
-    private boolean leftAlone(Job job, Arguments arguments) {
-        return kind == Kind.REQUEUE
-                && arguments.has("--if-running")
-                && job.status().finishedAt() != null;
+    private boolean leftAlone(String state, Arguments arguments) {
+        return kind == Kind.REQUEUE && arguments.has("--if-running") && JobStates.ended(state);
     }
 
-    private static void warn(Job job, Arguments arguments, Session session) {
-        Cells.items(job.warnings()).forEach(warning -> session.say("warning: " + warning));
+    private static void warn(@Nullable List<String> warnings, Session session) {
+        Cells.items(warnings).forEach(warning -> session.say("warning: " + warning));
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.JobOutcomes.JobOutcome;
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
@@ -9,18 +10,24 @@ import io.stoker.cli.output.Listing;
 import io.stoker.client.Jobs;
 import io.stoker.client.Reply;
 import io.stoker.model.text.Plural;
+import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// One change to a job, which is one request.
+/// One change to jobs, which is one request.
 ///
-/// @param request sends it for a job's id
+/// @param request sends it for one job's id
+/// @param requestAll sends it for several
 /// @param result describes the changed job, given its id
 record JobEdit(
-        BiFunction<Jobs, String, Reply<Job>> request, BiFunction<String, Job, String> result) {
+        BiFunction<Jobs, String, Reply<Job>> request,
+        BiFunction<Jobs, List<String>, List<JobOutcome>> requestAll,
+        BiFunction<String, Job, String> result) {
     static JobEdit dependency(String text) {
+        String dependencies = text.equals("none") ? "" : text;
         return new JobEdit(
-                (jobs, id) -> jobs.depend(id, text.equals("none") ? "" : text),
+                (jobs, id) -> jobs.depend(id, dependencies),
+                (jobs, ids) -> jobs.dependAll(ids, dependencies),
                 (id, job) -> {
                     String left = Cells.text(job.spec().dependencies());
                     return "job %s (%s) waits for %s"
@@ -35,6 +42,7 @@ record JobEdit(
         String selector = text.equals("none") ? "" : text;
         return new JobEdit(
                 (jobs, id) -> jobs.constrain(id, role, selector),
+                (jobs, ids) -> jobs.constrainAll(ids, role, selector),
                 (id, _) ->
                         "%sjob %s has %s"
                                 .formatted(
@@ -49,12 +57,12 @@ record JobEdit(
         int workers = workers(text);
         return new JobEdit(
                 (jobs, id) -> jobs.scale(id, workers),
+                (jobs, ids) -> jobs.scaleAll(ids, workers),
                 (id, job) -> "job " + id + " " + sizeText(job));
     }
 
-    /// Sends the change. People see each result; programs get the job after the last change.
-    void apply(Jobs jobs, String id, boolean last, Arguments arguments, Session session) {
-        Reply<Job> job = request.apply(jobs, id);
+    /// People see each result; programs get the job after the last change.
+    void print(Reply<Job> job, String id, boolean last, Arguments arguments, Session session) {
         if (last || Listing.format(arguments).forPeople()) {
             JobColumns.print(
                     arguments,

@@ -10,6 +10,8 @@ import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.api.job.JobStatus;
 import io.stoker.api.result.ResultStatus;
+import io.stoker.api.table.CellText;
+import io.stoker.api.table.JobListColumn;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
@@ -22,7 +24,6 @@ import io.stoker.cli.output.EventFilter;
 import io.stoker.cli.output.JobTerms;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.RequestText;
-import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
@@ -150,7 +151,7 @@ public final class JobVerb extends NamedVerb {
             Ink ink = session.ink();
             session.out()
                     .println(
-                            ink.bold("Job " + JobColumns.id(job) + "  " + job.metadata().name())
+                            ink.bold("Job " + JobListColumn.id(job) + "  " + job.metadata().name())
                                     + "  "
                                     + ink.state(status.state()));
             line("queue", spec.queue() + ", user " + spec.user());
@@ -189,8 +190,8 @@ public final class JobVerb extends NamedVerb {
             line("submitted", Cells.time(status.submittedAt()));
             line("started", Cells.time(status.firstStartedAt()));
             line("finished", Cells.time(status.finishedAt()));
-            line("waited", Spans.clock((long) status.waitSeconds()));
-            line("ran", Spans.clock((long) status.runSeconds()));
+            line("waited", CellText.clock((long) status.waitSeconds()));
+            line("ran", CellText.clock((long) status.runSeconds()));
             line("cost", cost(status.cost()));
             Optional.ofNullable(status.gpuUse()).ifPresent(this::gpuUse);
             line("nodes", nodes(status));
@@ -202,7 +203,7 @@ public final class JobVerb extends NamedVerb {
                         (protection.unsavedSteps() instanceof Long steps
                                         ? Plural.of(steps, "step") + ", "
                                         : "")
-                                + Spans.clock((long) protection.unsavedSeconds()));
+                                + CellText.clock((long) protection.unsavedSeconds()));
             }
             if (status.checkpoint() != null) {
                 line("saved", CheckpointText.newest(status.checkpoint()));
@@ -335,7 +336,7 @@ public final class JobVerb extends NamedVerb {
 
         private String nodes(JobStatus status) {
             if (status.nodeCount() <= MAX_RANKS || wide) {
-                return JobColumns.nodes(status);
+                return JobListColumn.nodes(status);
             }
             String list = HostList.of(status.nodes().stream().sorted().toList());
             return status.nodeCount()
@@ -450,8 +451,10 @@ public final class JobVerb extends NamedVerb {
                 return "";
             }
             Double rate = cost.dollarsPerHour();
-            return Cells.dollars(cost.dollars())
-                    + (rate == null || rate == 0 ? "" : ", now " + Cells.dollars(rate) + " an hour")
+            return CellText.dollars(cost.dollars())
+                    + (rate == null || rate == 0
+                            ? ""
+                            : ", now " + CellText.dollars(rate) + " an hour")
                     + String.format(
                             Locale.ROOT,
                             " (%.3f GPU-hours, about %.3f kWh",
@@ -465,7 +468,7 @@ public final class JobVerb extends NamedVerb {
         private static String workload(JobSpecification.Workload workload) {
             return switch (workload.type()) {
                 case "exec" -> String.join(" ", Cells.items(workload.argv()));
-                case "script" -> Cells.text(workload.text()).lines().findFirst().orElse("");
+                case "script" -> firstLine(Cells.text(workload.text()));
                 default ->
                         workload.executor()
                                 + " "
@@ -473,6 +476,13 @@ public final class JobVerb extends NamedVerb {
                                         Objects.requireNonNullElse(
                                                 workload.parameters(), Map.of()));
             };
+        }
+
+        private static String firstLine(String script) {
+            List<String> lines = script.strip().lines().toList();
+            return lines.size() > 1
+                    ? "%s  (line 1 of %d)".formatted(lines.getFirst(), lines.size())
+                    : script.strip();
         }
 
         private static String labels(Map<String, String> labels) {

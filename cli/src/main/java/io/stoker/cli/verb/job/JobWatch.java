@@ -7,10 +7,12 @@ import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
+import io.stoker.cli.verb.JobReads;
 import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.WaitNotes;
 import io.stoker.client.Jobs;
+import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.spec.json.Json;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /// Waits for jobs to end and turns their ends into exit codes.
@@ -25,6 +28,10 @@ public final class JobWatch {
 
     private static final long FIRST_PAUSE_MILLIS = 25;
     private static final long MAX_PAUSE_MILLIS = 500;
+
+    /// A shell can end before the controller has heard of its job's end.
+    private static final long STOP_MILLIS = 2_000;
+
     private final StokerClient client;
     private final Session session;
     private long pauseMillis = FIRST_PAUSE_MILLIS;
@@ -48,6 +55,18 @@ public final class JobWatch {
         return code;
     }
 
+    /// Says why a job ended under its shell, unless the shell's own exit code ended it.
+    void explainStop(String id) {
+        try {
+            Job job = client.jobs().await(id, WaitHeaders.END, STOP_MILLIS).value();
+            if (JobStates.ended(job) && !"USER_ERROR".equals(job.status().cause())) {
+                exitCode(job);
+            }
+        } catch (ClientException unknown) {
+            // The shell's exit code stands.
+        }
+    }
+
     /// {@return empty unless the job has failed, and the caller may read its log}
     static Optional<LastError> lastError(Jobs jobs, String id, JobStatus status) {
         boolean failed =
@@ -69,16 +88,25 @@ public final class JobWatch {
         return await(id, WaitHeaders.END, _ -> false);
     }
 
+    /// The same for one of many jobs, whose ends come with the same requests.
+    Job awaitEnd(JobReads jobs, String id) throws IOException {
+        return await(WaitHeaders.END, _ -> false, (goal, millis) -> jobs.await(id, goal, millis));
+    }
+
     /// {@return the job once it has ended or is far enough}
     Job await(String id, String goal, Predicate<Job> farEnough) throws IOException {
+        return await(goal, farEnough, (asked, millis) -> client.jobs().await(id, asked, millis));
+    }
+
+    private Job await(
+            String goal, Predicate<Job> farEnough, BiFunction<String, Long, Reply<Job>> request)
+            throws IOException {
         Reconnect reconnect = new Reconnect(client, session);
         var notes = new WaitNotes(session);
         while (true) {
             Job job =
                     reconnect
-                            .read(() ->
-                                    client.jobs()
-                                            .await(id, notes.orNewReason(goal), notes.maxMillis()))
+                            .read(() -> request.apply(notes.orNewReason(goal), notes.maxMillis()))
                             .value();
             if (JobStates.ended(job) || farEnough.test(job)) {
                 return job;

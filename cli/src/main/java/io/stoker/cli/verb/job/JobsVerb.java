@@ -4,6 +4,7 @@ import io.stoker.api.job.Job;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Ink;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
@@ -85,6 +86,14 @@ public final class JobsVerb extends NamedVerb {
         ClusterOption.declareTimeout(spec, "all");
     }
 
+    /// {@return what it asks for without options}
+    public static Query usualQuery() {
+        return JobColumns.listing(new Ink(false))
+                .narrow(
+                        Query.NONE.with("state", "active").with("sort", "metadata.id"),
+                        OutputFormat.TABLE);
+    }
+
     private static Query filters(Arguments arguments, StokerClient client, Session session) {
         String states = String.join(",", states(arguments));
         boolean timed = arguments.has("--since") || arguments.has("--until");
@@ -95,7 +104,11 @@ public final class JobsVerb extends NamedVerb {
                 .with("user", new JobNames(client, session).user(arguments))
                 .with("since", arguments.textOrNull("--since"))
                 .with("until", arguments.textOrNull("--until"))
-                .with("zone", timed ? LocalZone.id() : null)
+                .with(
+                        "zone",
+                        timed || Listing.format(arguments) == OutputFormat.CSV
+                                ? LocalZone.id()
+                                : null)
                 .with("realm", arguments.textOrNull("--realm"))
                 .with("labelSelector", arguments.textOrNull("-l"))
                 .with("q", arguments.textOrNull("--grep"))
@@ -179,7 +192,11 @@ public final class JobsVerb extends NamedVerb {
                                             1,
                                             Integer::sum));
                 };
-        client.jobs().pages(query.apply(client), most, print);
+        if (format == OutputFormat.CSV) {
+            client.jobs().csvPages(query.apply(client), most, list::accept);
+        } else {
+            client.jobs().pages(query.apply(client), most, print);
+        }
         list.finish();
         if (format.forPeople() && counts.isEmpty()) {
             session.say(

@@ -43,9 +43,9 @@ final class LogFollower {
         this.watch = new JobWatch(client, session);
     }
 
-    /// {@return whether the page had lines; empty if it could not be read} A log that cannot be
-    /// read for a moment must not hide how its job ends.
-    static Optional<Boolean> read(Reconnect reconnect, Supplier<Boolean> page) {
+    /// {@return what was read; empty if it could not be read} A log that cannot be read for a
+    /// moment must not hide how its job ends.
+    static <T> Optional<T> read(Reconnect reconnect, Supplier<T> page) {
         try {
             return Optional.of(reconnect.read(page));
         } catch (ClientException failure) {

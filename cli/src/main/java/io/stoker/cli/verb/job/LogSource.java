@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.job;
 
 import io.stoker.api.job.Job;
+import io.stoker.api.table.JobListColumn;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.model.ReplicaTemplate;
@@ -32,7 +33,7 @@ record LogSource(String kind, String id, long attempt, String state) {
                 .map(job ->
                         new LogSource(
                                 "job",
-                                JobColumns.id(job),
+                                JobListColumn.id(job),
                                 job.status().attempt(),
                                 job.status().state()))
                 .distinct()

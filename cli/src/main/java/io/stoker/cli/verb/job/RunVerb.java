@@ -36,6 +36,9 @@ import picocli.CommandLine.Model.CommandSpec;
 /// `stoker run`: submits a command, shows its output, ends with its exit code. Ctrl-C cancels the
 /// job.
 public final class RunVerb extends NamedVerb {
+    /// The exit codes after HUP, KILL and TERM, which a shell gets when its job is stopped.
+    private static final List<Integer> STOPPED = List.of(129, 137, 143);
+
     public RunVerb() {
         super(
                 "run",
@@ -59,7 +62,7 @@ public final class RunVerb extends NamedVerb {
         Options.flag(spec, "Leave the job running on Ctrl-C.", "--detach-on-interrupt");
         Options.flag(
                 spec,
-                "Give the command a terminal; without a command, a shell. The job ends with this connection.",
+                "Give the command a terminal; without a command, a shell. The job ends with it.",
                 "--pty");
         Options.flag(spec, "Do not pass standard input on.", "--no-stdin");
         Options.server(spec);
@@ -137,11 +140,13 @@ public final class RunVerb extends NamedVerb {
         Job job =
                 JobInput.awaitStart(
                         new Reconnect(client, session), id, new WaitNotes(session)::note);
-        int code =
-                JobStates.ended(job)
-                        ? new JobWatch(client, session).exitCode(job)
-                        : command.run(client, id, Query.NONE, session);
+        var watch = new JobWatch(client, session);
+        boolean ended = JobStates.ended(job);
+        int code = ended ? watch.exitCode(job) : command.run(client, id, Query.NONE, session);
         over.set(true);
+        if (!ended && STOPPED.contains(code)) {
+            watch.explainStop(id);
+        }
         return code;
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.JobOutcomes.JobOutcome;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobUpdate;
 import io.stoker.cli.core.Arguments;
@@ -7,14 +8,20 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.ChangedJobs;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
+import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.model.TimeRules;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -68,15 +75,54 @@ public final class UpdateVerb extends NamedVerb {
         StokerClient client = Servers.client(arguments, session);
         Jobs jobs = client.jobs();
         return new JobNames(client, session)
-                .each(
+                .together(
                         ids,
                         JobNames.Match.UNFINISHED,
-                        (id, _) -> {
-                            for (int i = 0; i < edits.size(); i++) {
-                                edits.get(i)
-                                        .apply(jobs, id, i == edits.size() - 1, arguments, session);
-                            }
+                        all -> {
+                            BiFunction<JobEdit, String, Reply<Job>> edited =
+                                    all.size() == 1
+                                            ? (edit, id) -> edit.request().apply(jobs, id)
+                                            : editAll(jobs, all, edits);
+                            return (id, _) ->
+                                    edits.forEach(edit ->
+                                            edit.print(
+                                                    edited.apply(edit, id),
+                                                    id,
+                                                    edit.equals(edits.getLast()),
+                                                    arguments,
+                                                    session));
                         });
+    }
+
+    /// A job that is refused takes no further edit.
+    ///
+    /// @return what gives a job after an edit, or throws its refusal
+    private static BiFunction<JobEdit, String, Reply<Job>> editAll(
+            Jobs jobs, List<String> ids, List<JobEdit> edits) {
+        Map<JobEdit, ChangedJobs> changes = new HashMap<>();
+        List<String> open = ids;
+        for (JobEdit edit : edits) {
+            List<JobOutcome> outcomes = edit.requestAll().apply(jobs, open);
+            changes.put(edit, new ChangedJobs(jobs, outcomes));
+            open =
+                    outcomes.stream()
+                            .filter(one -> one.problem() == null)
+                            .map(JobOutcome::job)
+                            .toList();
+        }
+        return (edit, id) -> {
+            ChangedJobs changed = Objects.requireNonNull(changes.get(edit));
+            return changed.job(changed.outcome(id, false));
+        };
+    }
+
+    private static Optional<JobUpdate> update(Arguments arguments) {
+        return Optional.of(
+                        new JobUpdate(
+                                arguments.textOrNull("-t"),
+                                arguments.textOrNull("-p"),
+                                arguments.textOrNull("-q")))
+                .filter(_ -> Stream.of("-t", "-p", "-q").anyMatch(arguments::has));
     }
 
     private static List<JobEdit> edits(Arguments arguments) {
@@ -84,14 +130,13 @@ public final class UpdateVerb extends NamedVerb {
             throw CliFailure.usage("--role: expected --node-selector with it");
         }
         List<JobEdit> edits = new ArrayList<>();
-        if (Stream.of("-t", "-p", "-q").anyMatch(arguments::has)) {
-            var update =
-                    new JobUpdate(
-                            arguments.textOrNull("-t"),
-                            arguments.textOrNull("-p"),
-                            arguments.textOrNull("-q"));
-            edits.add(new JobEdit((jobs, id) -> jobs.update(id, update), UpdateVerb::line));
-        }
+        update(arguments)
+                .ifPresent(update ->
+                        edits.add(
+                                new JobEdit(
+                                        (jobs, id) -> jobs.update(id, update),
+                                        (jobs, ids) -> jobs.updateAll(ids, update),
+                                        UpdateVerb::line)));
         // Dependencies come last: without them, the job may start at once.
         for (String option : List.of("--workers", "--node-selector", "--dependency")) {
             arguments.text(option).ifPresent(value -> edits.add(edit(option, value, arguments)));

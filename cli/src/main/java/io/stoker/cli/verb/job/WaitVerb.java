@@ -11,6 +11,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.JobNames;
+import io.stoker.cli.verb.JobReads;
 import io.stoker.cli.verb.JobStates;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.cli.verb.Servers;
@@ -68,28 +69,41 @@ public final class WaitVerb extends NamedVerb {
         Map<String, Supplier<Json>> ends = new HashMap<>();
         var names = new JobNames(client, session);
         var watch = new JobWatch(client, session);
-        for (String word : ids) {
-            if (names.run(word).orElse(null) instanceof String id) {
-                SubmittedWorkflow run = client.workflows().get(id).value();
+        Map<String, Optional<SubmittedWorkflow>> named = named(names, ids);
+        List<String> jobs =
+                named.keySet().stream()
+                        .filter(id -> Objects.requireNonNull(named.get(id)).isEmpty())
+                        .toList();
+        var before = new JobReads(client.jobs(), jobs);
+        var after = new JobReads(client.jobs(), jobs);
+        named.forEach((id, found) -> {
+            if (found.orElse(null) instanceof SubmittedWorkflow run) {
                 var wait = new WorkflowWait(client, session, Optional.empty());
+                boolean ended = run.status() != null && run.status().finishedAt() != null;
                 ends.put(id, () -> wait.current(id));
                 all.put(
                         id,
                         millis ->
                                 within(
-                                        run.status() != null && run.status().finishedAt() != null
-                                                ? Long.MAX_VALUE
-                                                : millis,
+                                        ended ? Long.MAX_VALUE : millis,
                                         "workflow " + id,
                                         () -> wait.await(run)));
-                continue;
+            } else {
+                Job job = reconnect.read(() -> before.get(id)).value();
+                ends.put(id, () -> reconnect.read(() -> after.get(id)).json());
+                Callable<Job> end = () -> watch.awaitEnd(after, id);
+                all.put(
+                        id,
+                        millis ->
+                                exitCode(
+                                        watch,
+                                        session,
+                                        id,
+                                        JobStates.ended(job)
+                                                ? job
+                                                : within(millis, "job " + id, end)));
             }
-            for (String id : names.all(word, JobNames.Match.UNFINISHED)) {
-                Job job = reconnect.read(() -> client.jobs().get(id)).value();
-                ends.put(id, () -> watch.current(id));
-                all.put(id, millis -> exitCode(watch, session, id, job, millis));
-            }
-        }
+        });
         int firstFailure = ExitCode.OK;
         for (Map.Entry<String, Awaited> one : all.entrySet()) {
             int code =
@@ -104,13 +118,23 @@ public final class WaitVerb extends NamedVerb {
         return firstFailure;
     }
 
-    private static int exitCode(JobWatch watch, Session session, String id, Job job, long millis)
-            throws IOException {
-        int code =
-                watch.explainedExitCode(
-                        JobStates.ended(job)
-                                ? job
-                                : within(millis, "job " + id, () -> watch.awaitEnd(id)));
+    /// {@return the ids of jobs and of workflows' runs, the latter with their run}
+    private static Map<String, Optional<SubmittedWorkflow>> named(
+            JobNames names, List<String> words) {
+        Map<String, Optional<SubmittedWorkflow>> named = new LinkedHashMap<>();
+        for (String word : words) {
+            if (names.run(word).orElse(null) instanceof String id) {
+                named.put(id, Optional.of(names.client().workflows().get(id).value()));
+            } else {
+                names.all(word, JobNames.Match.UNFINISHED)
+                        .forEach(id -> named.put(id, Optional.empty()));
+            }
+        }
+        return named;
+    }
+
+    private static int exitCode(JobWatch watch, Session session, String id, Job ended) {
+        int code = watch.explainedExitCode(ended);
         if (code == ExitCode.OK) {
             session.say("job %s completed".formatted(id));
         }

@@ -3,6 +3,7 @@ package io.stoker.cli.verb.job;
 import io.stoker.api.explain.UserShare;
 import io.stoker.api.explain.WaitReason;
 import io.stoker.api.explain.Why;
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
@@ -11,7 +12,6 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.JobNames;
 import io.stoker.cli.verb.Servers;
@@ -132,7 +132,7 @@ public final class WhyVerb extends NamedVerb {
                     "  "
                             + place(why.position())
                             + ", pending for "
-                            + Spans.age((long) why.waitingSeconds()));
+                            + CellText.age((long) why.waitingSeconds()));
         }
         printShare(why, 2, session);
         for (WaitReason reason : why.all()) {

@@ -37,7 +37,7 @@ public record LineChoice(String ranks, long tailLines, String since, String patt
         return new LineChoice(value, tailLines, since, pattern, form);
     }
 
-    /// {@return whether several lines may come as one item} JSON is printed item by item.
+    /// {@return whether several lines may come as one item of bytes} JSON is printed item by item.
     boolean isJoined() {
         return form != Form.JSON;
     }

@@ -6,7 +6,6 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.LocalZone;
 import io.stoker.client.Logs;
 import io.stoker.client.Query;
-import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Redraws;
@@ -16,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +60,7 @@ public final class LinePages {
     private boolean known;
     private boolean more;
     private boolean watched;
+    private boolean complete;
     private Optional<JobStatus> end = Optional.empty();
     private String missing = "";
     private Loss loss = new Loss(false);
@@ -86,8 +87,8 @@ public final class LinePages {
             this.exact = exact;
         }
 
-        private void notePrinted(String text, LinePages attempt) {
-            if (exact && text.indexOf('\ufffd') >= 0) {
+        private void notePrinted(byte[] text, LinePages attempt) {
+            if (exact && new String(text, StandardCharsets.UTF_8).indexOf('\ufffd') >= 0) {
                 why = "its node has only its log, which holds no other text than UTF-8";
             }
             if (exact && printer != null && !attempt.equals(printer)) {
@@ -127,6 +128,15 @@ public final class LinePages {
         return this;
     }
 
+    boolean isUnread() {
+        return cursor.isEmpty();
+    }
+
+    /// {@return where reading goes on, as an entry of a set's `jobs`}
+    String place() {
+        return jobId + "." + attempt + "." + cursor;
+    }
+
     private boolean isLabelled() {
         return !sourceKind.isEmpty();
     }
@@ -145,12 +155,24 @@ public final class LinePages {
         return follow(1);
     }
 
+    /// Prints a page that [LogSet#nextPages] has read.
+    ///
+    /// @return whether there was anything, or there is more
+    public boolean printNext(Logs.Page page) {
+        return print(page, true);
+    }
+
+    /// Does as [#watch] for the ranks beyond those of [#printNext].
+    public boolean watchOtherRanks() {
+        return rest.isPresent() && rest.get().watch();
+    }
+
     /// Only the first group that has not ended waits.
     private boolean follow(long millis) {
         boolean moved = false;
         long left = millis;
         for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
-            if (group.end.isEmpty()) {
+            if (!group.complete) {
                 long held = left;
                 moved |= group.read(place -> logs.await(jobId, place, held), true);
                 left = 1;
@@ -176,10 +198,15 @@ public final class LinePages {
 
     /// {@return the job's status at the log's end, once [#await] has printed the last line}
     public Optional<JobStatus> end() {
-        return end.filter(_ -> groups().stream().allMatch(one -> one.end.isPresent()));
+        return end.filter(_ -> isComplete());
     }
 
-    private boolean read(Function<Query, Reply<LogLines>> request, boolean follow) {
+    /// {@return whether a follower has printed the last line}
+    public boolean isComplete() {
+        return groups().stream().allMatch(one -> one.complete);
+    }
+
+    private boolean read(Function<Query, Logs.Page> request, boolean follow) {
         try {
             return !absent && print(request.apply(place(follow)), follow);
         } catch (ClientException refused) {
@@ -213,9 +240,10 @@ public final class LinePages {
         return follow ? place.flag("follow") : place;
     }
 
-    private boolean print(Reply<LogLines> reply, boolean follow) {
-        LogLines page = reply.value();
+    private boolean print(Logs.Page reply, boolean follow) {
+        LogLines page = reply.lines();
         end = Optional.ofNullable(page.status());
+        complete = follow && Boolean.TRUE.equals(page.complete());
         boolean several = page.ranks() > 1 || firstRank > 0;
         if (firstRank > 0) {
             addGroup(firstRank + GROUP_RANKS, page);
@@ -226,9 +254,11 @@ public final class LinePages {
                     .items()
                     .forEach(line -> session.out().println(JsonWriter.line(named(line))));
         } else {
-            page.items().forEach(line -> print(line, several, follow));
+            for (int at = 0; at < page.items().size(); at++) {
+                print(page.items().get(at), reply.texts().get(at), several, follow);
+            }
         }
-        if (end.isPresent() || !follow && !page.more()) {
+        if (complete || !follow && !page.more()) {
             bars.flush();
         }
         int silent = noteMissing(page, several || isLabelled() && !follow);
@@ -256,7 +286,7 @@ public final class LinePages {
                                     one.rank(),
                                     one.node(),
                                     missing);
-            boolean lost = end.isPresent() && "unavailable".equals(one.code());
+            boolean lost = complete && "unavailable".equals(one.code());
             if (lost || "dropped".equals(one.code())) {
                 loss.why = "rank %d: %s".formatted(one.rank(), missing);
             }
@@ -282,7 +312,7 @@ public final class LinePages {
     }
 
     /// Does the same where the first page is read already.
-    void printPast(Reply<LogLines> first) {
+    void printPast(Logs.Page first) {
         print(first, false);
         for (LinePages group = this; group != null; group = group.rest.orElse(null)) {
             boolean unread = group.firstRank > 0;
@@ -328,25 +358,35 @@ public final class LinePages {
         }
     }
 
-    private void print(LogLines.Line line, boolean several, boolean follow) {
+    private void print(LogLines.Line line, byte[] bytes, boolean several, boolean follow) {
         noteMember(line);
-        String text = line.text();
-        loss.notePrinted(text, this);
-        if (session.terminal().outInteractive()) {
-            text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
-        }
+        loss.notePrinted(bytes, this);
         boolean timed = choice.form() == LineChoice.Form.TIMED;
         if (several || isLabelled()) {
             String origin =
                     (timed ? time(line) : "")
                             + (isLabelled() ? session.ink().dim("[" + jobId + "] ") : "")
                             + (several ? rank(line.rank(), line.role()) : "");
-            bars.print(line, origin, text, follow);
+            bars.print(line, origin, text(bytes), follow);
             return;
         }
-        String shown = timed ? timed(time(line), text) : text;
+        byte[] shown = bytes;
+        if (timed || session.terminal().outInteractive()) {
+            String text = timed ? timed(time(line), text(bytes)) : text(bytes);
+            shown = text.getBytes(StandardCharsets.UTF_8);
+        }
         open = line.open();
-        session.rawOut().writeBytes((open ? shown : shown + "\n").getBytes(StandardCharsets.UTF_8));
+        // One write, because each may be a system call.
+        byte[] ended = Arrays.copyOf(shown, shown.length + 1);
+        ended[shown.length] = '\n';
+        session.rawOut().write(ended, 0, open ? shown.length : ended.length);
+    }
+
+    private String text(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return session.terminal().outInteractive()
+                ? UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd")
+                : text;
     }
 
     private String timed(String time, String joined) {

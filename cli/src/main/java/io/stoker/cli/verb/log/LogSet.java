@@ -1,12 +1,16 @@
 package io.stoker.cli.verb.log;
 
-import io.stoker.api.stream.FirstLines;
+import io.stoker.api.job.LogLines;
+import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Session;
+import io.stoker.client.Logs;
 import io.stoker.client.Query;
-import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
-import io.stoker.spec.json.Json;
+import io.stoker.client.wire.ClientException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +22,57 @@ public record LogSet(StokerClient client, Session session, long attempt, LineCho
     /// How many ids a controller takes at once.
     public static final int MAX_JOBS = 200;
 
+    /// A controller takes a request line of 4 KiB.
+    private static final int MAX_QUERY_CHARS = 4_000;
+
+    /// {@return the newest logs of these jobs by their ids, as far as they have ended and each fits
+    /// one page}
+    Map<String, Logs.Page> endedLogs(List<String> ids) {
+        Map<String, Logs.Page> logs = new HashMap<>();
+        for (Logs.JobPage one :
+                read(choice.firstQuery(attempt).with("jobs", String.join(",", ids))).items()) {
+            LogLines lines = one.page().lines();
+            if (Boolean.TRUE.equals(lines.complete()) && lines.missing().isEmpty()) {
+                logs.put(id(one), one.page());
+            }
+        }
+        return logs;
+    }
+
+    /// {@return the next page of each of the first of these logs} Their nodes report what follows.
+    /// It fails where the very first one cannot be read.
+    public List<Logs.Page> nextPages(List<LinePages> logs) {
+        var places = new StringJoiner(",");
+        int chars = choice.firstQuery(0).text().length();
+        boolean unread = false;
+        for (LinePages log : logs.subList(0, Math.min(logs.size(), MAX_JOBS))) {
+            chars += log.place().length() + "%2C".length();
+            if (chars > MAX_QUERY_CHARS && places.length() > 0) {
+                break;
+            }
+            places.add(log.place());
+            unread |= log.isUnread();
+        }
+        // With a tail, the controller reads one log at a time.
+        Query query = unread ? choice.firstQuery(0) : choice.query(0);
+        try {
+            return read(query.with("jobs", places.toString()).flag("follow")).items().stream()
+                    .map(Logs.JobPage::page)
+                    .toList();
+        } catch (ClientException refused) {
+            // A follower passes over a log that is not found, but must not pass over all.
+            throw refused.code().equals("unknown_path") ? CliFailure.of(refused) : refused;
+        }
+    }
+
+    private Logs.JobPages read(Query query) {
+        return client.logs(choice.isJoined()).pages(query);
+    }
+
+    private static String id(Logs.JobPage one) {
+        return one.task() == null ? Long.toString(one.job()) : one.task();
+    }
+
     /// {@return whether any of them has a log}
     ///
     /// @param jobs ids with commas between them, or a workflow's run
@@ -28,21 +83,17 @@ public record LogSet(StokerClient client, Session session, long attempt, LineCho
         boolean known = false;
         String cursor = null;
         do {
-            Reply<FirstLines> reply =
-                    client.logs(choice.isJoined()).firstPages(query.with("cursor", cursor));
-            List<Json> sent = reply.json().at("items").items();
-            for (int at = 0; at < sent.size() && !session.out().checkError(); at++) {
-                FirstLines.FirstPage one = reply.value().items().get(at);
+            Logs.JobPages reply = read(query.with("cursor", cursor));
+            for (int at = 0; at < reply.items().size() && !session.out().checkError(); at++) {
+                Logs.JobPage one = reply.items().get(at);
                 before.accept(one.job());
-                String id = one.task() == null ? Long.toString(one.job()) : one.task();
                 LinePages pages =
-                        new LinePages(client, session, id, attempt, choice)
+                        new LinePages(client, session, id(one), attempt, choice)
                                 .labelled(one.task() == null ? "job" : "task");
-                pages.printPast(
-                        new Reply<>(one.page(), sent.get(at).at("page"), reply.status(), false));
+                pages.printPast(one.page());
                 known |= pages.known();
             }
-            cursor = reply.value().cursor();
+            cursor = reply.cursor();
         } while (cursor != null && !session.out().checkError());
         return known;
     }

@@ -11,10 +11,12 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.attach.HiddenInput;
 import io.stoker.client.Jobs;
 import io.stoker.client.Query;
+import io.stoker.client.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Reads how to requeue a job, and asks a person before a checkpoint is left behind.
@@ -33,7 +35,9 @@ public final class RequeueOptions {
         Options.flag(spec, "Leave jobs and tasks alone that have ended meanwhile.", "--if-running");
     }
 
-    public static RequeueRequest read(Arguments arguments, Session session, Jobs jobs, String id) {
+    /// @param read gives the job, where a person can be asked
+    public static RequeueRequest read(
+            Arguments arguments, Session session, Jobs jobs, Supplier<Reply<Job>> read) {
         boolean resume = arguments.has("--resume");
         boolean restart = arguments.has("--restart");
         boolean ifRunning = arguments.has("--if-running");
@@ -45,7 +49,10 @@ public final class RequeueOptions {
                 && !ifRunning
                 && session.terminal().errInteractive()
                 && HiddenInput.isTerminal(session)) {
-            resume = leavingCheckpoint(jobs, id).filter(job -> resumes(job, session)).isPresent();
+            resume =
+                    leavingCheckpoint(jobs, read.get().value())
+                            .filter(job -> resumes(job, session))
+                            .isPresent();
         }
         return new RequeueRequest(
                 arguments.textOrNull("--reason"),
@@ -55,8 +62,7 @@ public final class RequeueOptions {
     }
 
     /// {@return the job, or one of its tasks, that has a checkpoint and would start over}
-    private static Optional<Job> leavingCheckpoint(Jobs jobs, String id) {
-        Job job = jobs.get(id).value();
+    private static Optional<Job> leavingCheckpoint(Jobs jobs, Job job) {
         JobStatus status = job.status();
         if (status.tasks() != null) {
             return taskLeavingCheckpoint(jobs, job);

@@ -271,7 +271,11 @@ public final class ServiceVerb {
             session.out()
                     .printf(
                             "%s service %s (revision %d). Watch it: stoker service show %2$s%n",
-                            reply.status() == 201 ? "Created" : "Updated",
+                            reply.status() == 201
+                                    ? "Created"
+                                    : Boolean.TRUE.equals(service.unchanged())
+                                            ? "Nothing changed in"
+                                            : "Updated",
                             name,
                             service.status().revision());
             session.out().flush();

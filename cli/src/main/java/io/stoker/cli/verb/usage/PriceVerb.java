@@ -5,6 +5,7 @@ import static io.stoker.cli.output.Listing.Column.right;
 
 import io.stoker.api.cost.Price;
 import io.stoker.api.cost.PriceChange;
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -14,7 +15,6 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
@@ -245,7 +245,7 @@ public final class PriceVerb {
                                                 plain(Collections.min(values)),
                                                 plain(Collections.max(values)),
                                                 values.size(),
-                                                Spans.age(step.longValue()));
+                                                CellText.age(step.longValue()));
         return what + " from " + Cells.time(period.from());
     }
 

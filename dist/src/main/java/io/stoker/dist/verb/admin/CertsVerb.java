@@ -2,6 +2,7 @@ package io.stoker.dist.verb.admin;
 
 import static io.stoker.cli.output.Listing.Column.left;
 
+import io.stoker.api.table.CellText;
 import io.stoker.chaos.journal.Group;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
@@ -271,7 +272,7 @@ public final class CertsVerb {
                                 .word();
                 session.say(
                         "Run this on the new machine, once, within %s:"
-                                .formatted(Spans.age(valid.toSeconds())));
+                                .formatted(CellText.age(valid.toSeconds())));
                 session.out()
                         .println(
                                 "stoker %s --join %s%s"

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.admin;
 
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -75,7 +76,7 @@ public final class ReplayVerb extends NamedVerb {
                             "time      %s to %s (%s)%n",
                             time(replay.firstAt()),
                             time(until),
-                            Spans.age((until - replay.firstAt()) / 1_000));
+                            CellText.age((until - replay.firstAt()) / 1_000));
         }
         for (JournalReplay.Compared each : replay.compared()) {
             session.out()

@@ -7,7 +7,10 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.access.SuspendedTokens;
+import io.stoker.model.image.AccessImage;
 import io.stoker.model.image.StateImage;
+import io.stoker.model.image.StateImageBuilder;
 import io.stoker.model.text.Plural;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
@@ -59,7 +62,13 @@ public final class RestoreVerb extends NamedVerb {
             Backup.Contents contents = Backup.unpack(file, Optional.of(data));
             Backup.copyHistory(
                     file, contents, HistoryConfig.of("", data, Long.MAX_VALUE).restoreFile());
-            Backup.restore(image, data.resolve("journal"), System.currentTimeMillis());
+            long now = System.currentTimeMillis();
+            int suspended = SuspendedTokens.suspend(data, image.access().tokens(), now);
+            var noTokens = new AccessImage(List.of(), image.access().signingKey());
+            Backup.restore(
+                    StateImageBuilder.builder(image).access(noTokens).build(),
+                    data.resolve("journal"),
+                    now);
             session.out()
                     .printf(
                             "Restored %s, %s and %s, as of %s.%n%s%n"
@@ -71,6 +80,13 @@ public final class RestoreVerb extends NamedVerb {
                             BackupVerb.time(image),
                             String.join("\n", BackupParts.describe(image, contents)),
                             data);
+            if (suspended > 0) {
+                session.out()
+                        .printf(
+                                "The backup's tokens and keys (%d) are suspended, because some may have been revoked since. Review and resume them, best before that start:%n"
+                                        + "  stoker token resume --data-dir %s%n",
+                                suspended, data);
+            }
             BackupVerb.warn(contents, session);
             return ExitCode.OK;
         } catch (JournalException refused) {

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.simulate;
 
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -257,7 +258,7 @@ public final class SimulateVerb extends NamedVerb {
 
     /// {@return the time left as people read it}
     static String left(OptionalDouble seconds) {
-        return seconds.isPresent() ? Spans.age((long) Math.ceil(seconds.getAsDouble())) : "-";
+        return seconds.isPresent() ? CellText.age((long) Math.ceil(seconds.getAsDouble())) : "-";
     }
 
     /// {@return a line with bar, simulated time, speed and time left}
@@ -265,7 +266,7 @@ public final class SimulateVerb extends NamedVerb {
         return "%s  %s simulated, %.0fx, %d of %d jobs, ETA %s"
                 .formatted(
                         bar(progress.doneRatio()),
-                        Spans.clock((long) progress.simulatedSeconds()),
+                        CellText.clock((long) progress.simulatedSeconds()),
                         progress.speed(),
                         progress.jobsArrived(),
                         progress.jobsTotal(),
@@ -294,6 +295,8 @@ public final class SimulateVerb extends NamedVerb {
                                 + "  seed "
                                 + result.seed()
                                 + ("  " + result.stateLabel()).stripTrailing());
+        Optional<BackTest> backTest = result.backTest();
+        backTest.ifPresent(test -> session.out().println(test.ranges()));
         result.numbers()
                 .forEach((name, value) -> {
                     if (value.isPresent()
@@ -311,7 +314,7 @@ public final class SimulateVerb extends NamedVerb {
                                         number(value.getAsDouble()));
                     }
                 });
-        result.backTest().ifPresent(test -> backTest(test, all, session));
+        backTest.ifPresent(test -> backTest(test, all, session));
         session.out().flush();
         if (result.horizonReached()) {
             session.say("note: the run reached its horizon with jobs unfinished");

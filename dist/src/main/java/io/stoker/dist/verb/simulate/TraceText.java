@@ -3,8 +3,8 @@ package io.stoker.dist.verb.simulate;
 import static io.stoker.cli.output.Table.Heading.left;
 import static io.stoker.cli.output.Table.Heading.right;
 
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.model.text.Plural;
 import io.stoker.simulator.edge.trace.BrokenRow;
@@ -171,7 +171,9 @@ final class TraceText {
     }
 
     private static String span(double seconds) {
-        return seconds > 0 && seconds < 10 ? number(seconds) + "s" : Spans.age(Math.round(seconds));
+        return seconds > 0 && seconds < 10
+                ? number(seconds) + "s"
+                : CellText.age(Math.round(seconds));
     }
 
     private static String number(double value) {

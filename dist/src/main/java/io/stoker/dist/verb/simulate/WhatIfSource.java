@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.simulate;
 
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -94,9 +95,9 @@ record WhatIfSource(Outset outset, String load) {
                     "%.0f an hour for %s, like the %d of the last %s"
                             .formatted(
                                     forecast.recent().size() * 3_600_000.0 / forecast.overMillis(),
-                                    Spans.age(forecast.lastsMillis() / 1_000),
+                                    CellText.age(forecast.lastsMillis() / 1_000),
                                     forecast.recent().size(),
-                                    Spans.age(forecast.overMillis() / 1_000));
+                                    CellText.age(forecast.overMillis() / 1_000));
             return new WhatIfSource(Outset.of(image, now, forecast), words);
         }
         if (load.startsWith(JOURNAL)) {

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.simulate;
 
+import io.stoker.api.table.CellText;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
@@ -129,7 +130,7 @@ record WhatIfTable(WhatIfSource source, List<Long> jobs, Outlook asItIs, List<Ou
 
     private static String shown(Measure.Unit unit, double value) {
         return switch (unit) {
-            case SECONDS -> Spans.age(Math.round(value));
+            case SECONDS -> CellText.age(Math.round(value));
             case RATIO -> String.format(Locale.ROOT, "%.1f %%", value * 100);
             case COUNT ->
                     value == Math.rint(value)

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.tool;
 
+import io.stoker.api.job.JobUpdate;
 import io.stoker.cli.config.SecretFile;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
@@ -7,6 +8,8 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.JobStates;
+import io.stoker.cli.verb.job.JobsVerb;
+import io.stoker.client.Jobs;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.assembly.ClusterPlan;
@@ -34,6 +37,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Starts a cluster in a temporary directory, uses it and stops it, so that the launcher can record
 /// which classes a cluster loads and which of its methods run often: the next one starts warm.
@@ -45,6 +49,8 @@ final class ServerTraining {
     private static final int SHORT_JOBS = 1_500;
 
     private static final int RELAYED_JOBS = 300;
+    private static final int WAITING_TASKS = 4_000;
+    private static final int LISTS = 15;
 
     private static final String BUSY =
             """
@@ -177,5 +183,28 @@ final class ServerTraining {
         for (int job = 0; job < SHORT_JOBS; job++) {
             client.post("/submit", shortJob);
         }
+        listAndCancel(client);
+    }
+
+    /// Each task that is updated has a record, and so a row in the list.
+    private static void listAndCancel(ServerClient client) {
+        String file =
+                "{array: 1-%d, gpus: 2, workload: {executor: sleep, duration_ms: 600000}}"
+                        .formatted(WAITING_TASKS);
+        long array =
+                client.call("POST", "/api/v1/jobs", "application/yaml", file)
+                        .body()
+                        .at("metadata.id")
+                        .whole();
+        List<String> tasks =
+                IntStream.rangeClosed(1, WAITING_TASKS)
+                        .mapToObj(index -> array + "_" + index)
+                        .toList();
+        Jobs jobs = new StokerClient(client).jobs();
+        jobs.updateAll(tasks.subList(0, WAITING_TASKS / 4), new JobUpdate("1h", null, null));
+        for (int list = 0; list < LISTS; list++) {
+            jobs.list(JobsVerb.usualQuery(), WAITING_TASKS);
+        }
+        jobs.cancelAll(tasks, null, false);
     }
 }

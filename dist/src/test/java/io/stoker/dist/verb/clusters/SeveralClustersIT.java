@@ -470,6 +470,7 @@ class SeveralClustersIT {
         for (boolean withKeys : List.of(true, false)) {
             Path data = folder.resolve("restored-" + withKeys);
             ok("restore plain --data-dir " + data);
+            ok("token resume --all --data-dir " + data);
             if (withKeys) {
                 Files.copy(
                         process("east").token().orElseThrow().resolveSibling("ca/secrets.key"),

@@ -76,7 +76,7 @@ class PlanRecordTest {
         assertThat(
                         run("plan jobs.csv --set cluster.nodes=3 --set workload.maxJobsPerUser=0 --goal waitSeconds.mean<35m --vary nodes=1..8")
                                 .out())
-                .contains("meets the goal: 4 nodes", "error: 4 to 6");
+                .contains("meets the goal: 4 to 6 nodes.", "the model alone gives 4 nodes.");
     }
 
     @Test

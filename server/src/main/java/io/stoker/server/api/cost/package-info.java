@@ -1,4 +1,4 @@
-/// Routes of prices.
+/// Prices, and the sizes that would cost less, in the HTTP API.
 @NullMarked
 package io.stoker.server.api.cost;
 

@@ -49,7 +49,12 @@ public final class WhyShape {
             Optional<Standing> standing,
             Optional<StartEstimate> start) {
         boolean waits = JobShape.waits(job);
-        PendingReason primary = waits ? Reasons.of(views, job) : new PendingReason.NotEvaluated();
+        PendingReason primary =
+                waits
+                        ? Advice.recounted(
+                                Reasons.of(views, job),
+                                advice.map(Advice::reasons).orElse(List.of()))
+                        : new PendingReason.NotEvaluated();
         List<WaitReason> all = waits ? reasons(job, primary, advice) : List.of();
         return new Why(
                 V1,
@@ -207,7 +212,7 @@ public final class WhyShape {
         String where = String.join(", ", shape.nodeNames(job).stream().limit(5).toList());
         return switch (job.state()) {
             case PENDING -> "waits";
-            case SCHEDULED -> "has its GPUs on %s and starts".formatted(where);
+            case SCHEDULED -> "has its resources on %s and starts".formatted(where);
             case RUNNING ->
                     "runs on %s for %.1f s, attempt %d%s"
                             .formatted(

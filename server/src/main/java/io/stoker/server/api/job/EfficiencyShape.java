@@ -10,6 +10,7 @@ import io.stoker.model.identity.Subject;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.image.WorkerImage;
+import io.stoker.server.api.cost.RightSizing;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.UseCurve;

@@ -106,7 +106,7 @@ final class JobEvents {
             case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->
-                    did(job, "released its GPUs", ranks.apply(e.epoch()), e.epoch(), e.rank());
+                    did(job, "released its resources", ranks.apply(e.epoch()), e.epoch(), e.rank());
             case Event.JobRequeued e -> requeued(job, e);
             case Event.JobFinished e -> finished(job, e);
             case Event.JobForgotten e ->
@@ -237,7 +237,7 @@ final class JobEvents {
     private static EventText placed(String job, Event.GangPlaced e) {
         EventText text =
                 of(
-                        "%s has its GPUs for attempt %d, %s",
+                        "%s has its resources for attempt %d, %s",
                         job, e.attempt(), Plural.of(e.workers().size(), "worker"));
         return places(text.with("attempt", e.attempt()).with("epoch", e.epoch()), e.workers());
     }
@@ -303,11 +303,17 @@ final class JobEvents {
 
     private static EventText exited(String job, Event.WorkerExited e, Ranks ranks) {
         WorkerExit exit = e.exit();
-        String what = "exited with " + exit.code() + tail(exit.message());
-        return did(job, what, ranks, e.epoch(), e.rank())
+        return did(job, exitWords(exit), ranks, e.epoch(), e.rank())
                 .with("exitCode", exit.code())
                 .with("cause", exit.cause().name())
                 .warning(exit.code() != 0);
+    }
+
+    /// Names the code once, although many messages name it too.
+    static String exitWords(WorkerExit exit) {
+        String code = "exit code " + exit.code();
+        String remark = tail(exit.message().replace(" (" + code + ")", ""));
+        return "exited with " + exit.code() + remark.replaceFirst("^: " + code + "\\b", "");
     }
 
     private static EventText reported(String job, Event.CheckpointReported e, Ranks ranks) {

@@ -1,6 +1,9 @@
 package io.stoker.server.api.job;
 
+import io.stoker.api.Parts;
 import io.stoker.api.job.Job;
+import io.stoker.api.table.CellText;
+import io.stoker.api.table.JobListColumn;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.image.JobImage;
 import io.stoker.server.history.Gap;
@@ -11,11 +14,15 @@ import io.stoker.server.history.JobQuery;
 import io.stoker.server.history.SortedPage;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
+import io.stoker.server.http.Projection;
+import io.stoker.server.http.Property;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.TimeRange;
 import io.stoker.server.view.Views;
+import io.stoker.spec.text.CsvText;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,9 +31,11 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -69,7 +78,7 @@ public final class JobList {
                     new Route.Parameter(
                             "zone",
                             "string",
-                            "time zone for times that have none, such as Europe/Berlin; default UTC"),
+                            "time zone for times that have none and for CSV, such as Europe/Berlin; default UTC"),
                     new Route.Parameter(
                             "fieldSelector",
                             "string",
@@ -97,6 +106,17 @@ public final class JobList {
 
     private final Views views;
     private final long now;
+
+    /// The time zone of a page that is wanted as CSV.
+    private Optional<TimeZone> csvZone = Optional.empty();
+
+    /// A list that is CSV if the request prefers that.
+    JobList(Views views, long now, Request request) {
+        this(views, now);
+        if (request.prefers(Parts.CSV)) {
+            csvZone = Optional.of(TimeZone.getTimeZone(TimeRange.of(request.query(), now).zone()));
+        }
+    }
 
     public JobList(Views views, long now) {
         this.views = views;
@@ -255,12 +275,51 @@ public final class JobList {
                 remaining == 0
                         ? Optional.empty()
                         : Optional.of(Listing.idToken(page.getLast().id(), passed));
-        return listing.envelope(
-                "JobList",
-                views.index(),
-                page,
-                shape(listing).andThen(tasks::marked)::apply,
-                new Listing.Rest(next, remaining, passed.total()));
+        var beyond = new Listing.Rest(next, remaining, passed.total());
+        return tasks.marksAny()
+                ? listing.envelope(
+                        "JobList",
+                        views.index(),
+                        page,
+                        shape(listing).andThen(tasks::marked)::apply,
+                        beyond)
+                : envelope(listing, page, beyond);
+    }
+
+    /// A table's few fields cost much less than whole jobs.
+    private Reply envelope(Listing listing, List<JobImage> page, Listing.Rest rest) {
+        if (csvZone.isPresent()) {
+            return listing.csv("JobList", views.index(), csv(page, csvZone.get()), rest);
+        }
+        return listing.projection()
+                .filter(fields -> !asksWhole(fields))
+                .flatMap(fields ->
+                        listing.envelope(
+                                "JobList",
+                                views.index(),
+                                page.stream().map(views::shown).toList(),
+                                Job.class,
+                                new JobShape(views, now)
+                                        .columns(fields.names("status", "reason", "message")),
+                                rest))
+                .orElseGet(() ->
+                        listing.envelope(
+                                "JobList", views.index(), page, shape(listing)::apply, rest));
+    }
+
+    private Stream<String> csv(List<JobImage> page, TimeZone zone) {
+        var columns = List.of(JobListColumn.values());
+        Function<JobImage, Job> shape =
+                Property.partial(Job.class, "", new JobShape(views, now).columns(false));
+        Instant today = Instant.ofEpochMilli(now);
+        UnaryOperator<String> time =
+                text -> CellText.instant(text).map(at -> CellText.time(at, today, zone)).orElse("");
+        return Stream.concat(
+                Stream.of(CsvText.header(columns, JobListColumn::title)),
+                page.stream()
+                        .map(views::shown)
+                        .map(shape)
+                        .map(job -> CsvText.row(columns, column -> column.cell(job, time))));
     }
 
     private Listing.Counts count(Source source, long id, boolean descending, boolean first) {
@@ -327,24 +386,21 @@ public final class JobList {
                                         ? Listing.idToken(
                                                 ids.getLast(), new Listing.Counts(end, remaining))
                                         : Listing.offsetToken(end));
-        return listing.envelope(
-                "JobList",
-                views.index(),
+        return envelope(
+                listing,
                 ids.stream().map(jobs::get).filter(Objects::nonNull).toList(),
-                shape(listing)::apply,
                 new Listing.Rest(next, remaining, ids.isEmpty() ? total : end + remaining));
     }
 
     private Function<JobImage, Job> shape(Listing listing) {
         JobShape shape = new JobShape(views, now);
-        boolean whole =
-                listing.projection()
-                        .map(fields ->
-                                fields.names("status", "workers")
-                                        || fields.names("status", "attempts")
-                                        || fields.names("status", "progress")
-                                        || fields.names("status", "checkpoint"))
-                        .orElse(false);
-        return whole ? shape::full : shape::brief;
+        return listing.projection().filter(JobList::asksWhole).isPresent()
+                ? shape::full
+                : shape::brief;
+    }
+
+    private static boolean asksWhole(Projection fields) {
+        return Stream.of("workers", "attempts", "progress", "checkpoint")
+                .anyMatch(name -> fields.names("status", name));
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Request;
 import io.stoker.server.view.Views;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,6 +56,18 @@ public final class JobNumbers {
                                                     .formatted(arrayId, text))));
         }
         return ArrayTask.numberOf(arrayId, place);
+    }
+
+    /// {@return the ids and tasks in a list such as `12,14_7`; empty for another text, or a longer
+    /// list}
+    public static Optional<List<String>> names(String text, int max) {
+        return Optional.of(List.of(text.split(",", -1)))
+                .filter(names ->
+                        names.size() <= max
+                                && names.stream()
+                                        .allMatch(name ->
+                                                NUMBER.matcher(name).matches()
+                                                        || TASK.matcher(name).matches()));
     }
 
     /// {@return the job that the path names}

@@ -25,14 +25,13 @@ import io.stoker.api.stream.JobChanges;
 import io.stoker.api.stream.RemovedJob;
 import io.stoker.control.advice.Advisor;
 import io.stoker.model.ArrayRules;
-import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.access.AccessRole;
 import io.stoker.model.checkpoint.SaveReason;
+import io.stoker.model.command.ChangeJobs;
 import io.stoker.model.command.Command;
 import io.stoker.model.command.Rejection;
 import io.stoker.model.event.Event;
-import io.stoker.model.feature.JobFeature;
 import io.stoker.model.image.JobImage;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.admit.PrintedFile;
@@ -49,9 +48,7 @@ import io.stoker.server.http.Callers;
 import io.stoker.server.http.ForkTurns;
 import io.stoker.server.http.IdempotencyKeys;
 import io.stoker.server.http.Listing;
-import io.stoker.server.http.OldDependencies;
 import io.stoker.server.http.Problem;
-import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
@@ -59,6 +56,7 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.ServiceFile;
@@ -68,6 +66,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// `/api/v1/jobs`.
@@ -140,6 +139,7 @@ public final class JobRoutes implements ResourceApi {
                         .needs(AccessRole.VIEWER)
                         .fields()
                         .replies(Job.class),
+                JobWait.endsRoute(controller),
                 Route.delete("/api/v1/jobs/{id}", TAG, "Cancels a job", this::cancel)
                         .needs(AccessRole.SUBMITTER)
                         .replies(Job.class),
@@ -312,7 +312,7 @@ public final class JobRoutes implements ResourceApi {
     private Reply list(Request request) {
         long now = controller.now();
         if (request.query().value("sort").filter("position"::equals).isEmpty()) {
-            return new JobList(views, now).page(request.query());
+            return new JobList(views, now, request).page(request.query());
         }
         // Finding the order forks the whole state, so later pages keep that of a first page.
         return request.query().value("continue").isPresent()
@@ -457,18 +457,14 @@ public final class JobRoutes implements ResourceApi {
                         job.id(), job.state(), "a job that has ended cannot be changed"));
     }
 
-    static CancelRequest cancelRequest(Request request) {
-        return Bodies.fields(
-                request,
-                fields ->
-                        new CancelRequest(
-                                fields.remark("reason").orElse(null),
-                                fields.truth("force").orElse(null)));
+    static CancelRequest cancelRequest(Fields fields) {
+        return new CancelRequest(
+                fields.remark("reason").orElse(null), fields.truth("force").orElse(null));
     }
 
     private Reply cancel(Request request) {
         long id = JobNumbers.of(request, views);
-        CancelRequest body = cancelRequest(request);
+        CancelRequest body = Bodies.fields(request, JobRoutes::cancelRequest);
         String reason = Objects.requireNonNullElse(body.reason(), "");
         if (Boolean.TRUE.equals(body.force())) {
             return act(id, at -> new Command.ForceCancelJob(at, id, Callers.by(request), reason));
@@ -506,11 +502,9 @@ public final class JobRoutes implements ResourceApi {
                             }
                             return millis;
                         });
+        String by = Callers.by(request);
         return act(
-                id,
-                at ->
-                        new Command.AskCheckpoint(
-                                at, id, SaveReason.REQUEST, at + patience, Callers.by(request)));
+                id, at -> new Command.AskCheckpoint(at, id, SaveReason.REQUEST, at + patience, by));
     }
 
     private Reply priority(Request request) {
@@ -530,67 +524,27 @@ public final class JobRoutes implements ResourceApi {
 
     private Reply update(Request request) {
         JobImage job = job(request);
-        LongFunction<Command> command =
-                Bodies.fields(
-                        request,
-                        fields -> UpdateBody.read(fields, job, Callers.by(request), views));
-        return act(job.id(), command);
+        long limitMillis = job.spec().time().limitMillis();
+        UpdateBody body = Bodies.fields(request, fields -> UpdateBody.read(fields, limitMillis));
+        return act(job.id(), body.command(job, Callers.by(request), views));
     }
 
     private Reply nodeSelector(Request request) {
-        long id = JobNumbers.of(request, views);
-        LongFunction<Command> command =
-                Bodies.fields(
-                        request,
-                        fields -> {
-                            String selector = JobFile.nodeSelector(fields);
-                            String role = fields.remark("role").orElse("");
-                            return at ->
-                                    new Command.SetNodeSelector(
-                                            at, id, role, selector, Callers.by(request));
-                        });
-        if (JobFeature.standsForPods(job(id).spec())) {
-            throw new ProblemException(
-                    Problem.of(
-                            ProblemCode.WRONG_STATE,
-                            "job %d stands for Kubernetes pods; set their nodeSelector instead"
-                                    .formatted(id)));
-        }
-        return act(id, command);
+        return edit(request, fields -> JobEdits.nodeSelector(fields, Callers.by(request), 1));
     }
 
     private Reply scale(Request request) {
-        long id = JobNumbers.of(request, views);
-        int workers =
-                Bodies.fields(
-                        request,
-                        fields -> {
-                            if (!fields.has("workers")) {
-                                fields.missing(
-                                        "workers",
-                                        "expected the number of workers; 0 lets the scheduler choose");
-                            }
-                            return (int) fields.whole("workers", 0, JobSpec.MAX_WORKERS).orElse(0);
-                        });
-        return act(id, at -> new Command.ScaleJob(at, id, workers, Callers.by(request)));
+        return edit(request, fields -> JobEdits.scale(fields, Callers.by(request)));
     }
 
     private Reply dependencies(Request request) {
+        return edit(
+                request, fields -> JobEdits.dependencies(fields, Callers.by(request), controller));
+    }
+
+    private Reply edit(Request request, Function<Fields, Function<JobImage, Command>> reader) {
         long id = JobNumbers.of(request, views);
-        DependencyRules rules =
-                Bodies.fields(
-                        request,
-                        fields -> {
-                            if (!fields.has("dependencies")) {
-                                fields.missing(
-                                        "dependencies",
-                                        "expected a text such as afterok:12, \"\" for none, or a map");
-                            }
-                            return OldDependencies.resolve(
-                                    JobFile.dependencies(fields, Bodies.jobNamed(views)),
-                                    views,
-                                    controller.now());
-                        });
-        return act(id, at -> new Command.SetDependencies(at, id, rules, Callers.by(request)));
+        Command change = Bodies.fields(request, reader).apply(job(id));
+        return act(id, at -> ChangeJobs.copy(change, at, id));
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.api.job.GpuSeconds;
 import io.stoker.api.job.Job;
 import io.stoker.api.job.JobStatus;
 import io.stoker.control.forecast.StartEstimate;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
@@ -40,11 +41,13 @@ import io.stoker.server.view.MemoryKills;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Jobs as JSON. One instance serves one reply.
@@ -80,27 +83,75 @@ public final class JobShape {
     private Job shape(JobImage whole, boolean full) {
         JobImage job = views.shown(whole);
         JobSpec spec = job.spec();
-        Job.ArrayTask task =
-                spec.task()
-                        .map(one ->
-                                new Job.ArrayTask(
-                                        one.arrayId(),
-                                        one.index(),
-                                        one.text(),
-                                        null,
-                                        Matrix.of(spec)
-                                                .map(matrix -> matrix.values(one.index()))
-                                                .orElse(null)))
-                        .orElse(null);
         Job.Metadata metadata =
                 new Job.Metadata(
                         job.id(),
                         spec.name(),
-                        task,
+                        task(spec),
                         spec.labels(),
                         Json.time(job.submittedAt()),
                         version);
         return new Job(V1, "Job", metadata, JobSpecShape.of(spec), status(job, full), null);
+    }
+
+    private static Job.@Nullable ArrayTask task(JobSpec spec) {
+        return spec.task()
+                .map(one ->
+                        new Job.ArrayTask(
+                                one.arrayId(),
+                                one.index(),
+                                one.text(),
+                                null,
+                                Matrix.of(spec)
+                                        .map(matrix -> matrix.values(one.index()))
+                                        .orElse(null)))
+                .orElse(null);
+    }
+
+    /// {@return what tables show of [#brief], by path} Each takes a job from [Views#shown].
+    ///
+    /// @param message whether a waiting job's reason has its message
+    Map<String, Function<JobImage, @Nullable Object>> columns(boolean message) {
+        Map<String, Function<JobImage, @Nullable Object>> all = new HashMap<>();
+        all.put("metadata.id", JobImage::id);
+        all.put("metadata.name", job -> job.spec().name());
+        all.put("metadata.task", job -> task(job.spec()));
+        all.put("spec.array", job -> job.spec().array().map(ArrayRules::text).orElse(null));
+        all.put("spec.priority", job -> job.spec().priority());
+        all.put("spec.queue", job -> job.spec().queue());
+        all.put("spec.realm", job -> Json.lower(job.spec().realm()));
+        all.put(
+                "spec.time.limitSeconds",
+                job -> Json.secondsOrNull(job.spec().time().limitMillis()));
+        all.put("spec.user", job -> job.spec().user());
+        all.put("status.attempt", JobImage::attemptCount);
+        all.put("status.cause", job -> job.cause().map(Cause::name).orElse(null));
+        all.put("status.cost", costs::job);
+        all.put("status.exitCode", JobShape::exitCode);
+        all.put("status.flags", JobShape::flags);
+        all.put("status.message", job -> MemoryKills.after(message(job), job));
+        all.put("status.nodeCount", job -> nodeNames(job).size());
+        all.put("status.nodes", job -> first(nodeNames(job), MOST_NAMES));
+        all.put("status.reason", job -> waits(job) ? reason(job, message) : null);
+        all.put("status.request", job -> JobSpecShape.request(job.spec()));
+        all.put("status.requeues", JobImage::requeues);
+        all.put("status.retries", JobImage::retries);
+        all.put("status.runSeconds", job -> JobTimes.runMillis(job, now) / 1000.0);
+        all.put("status.startedAt", JobShape::startedAt);
+        all.put("status.state", job -> job.state().name());
+        all.put("status.submittedAt", job -> Json.time(job.submittedAt()));
+        all.put("status.tasks", job -> job.tasks().map(tasks -> tasks(job, tasks)).orElse(null));
+        all.put("status.virtual", this::onVirtualGpu);
+        all.put("status.waitSeconds", job -> JobTimes.waitMillis(job, now) / 1000.0);
+        return all;
+    }
+
+    private static List<String> first(Set<String> names, int max) {
+        return List.copyOf(names).subList(0, Math.min(max, names.size()));
+    }
+
+    private static @Nullable String startedAt(JobImage job) {
+        return Json.time(newest(job).map(AttemptImage::startedAt).orElse(0L));
     }
 
     private JobStatus status(JobImage job, boolean full) {
@@ -121,7 +172,7 @@ public final class JobShape {
                                 .map(start -> estimate(start, now))
                                 .orElse(null)
                         : null,
-                waits ? reason(job) : null,
+                waits ? reason(job, true) : null,
                 Json.orNull(job.heldBy()),
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
                 deadline(job),
@@ -134,11 +185,11 @@ public final class JobShape {
                 Json.time(job.queuedAt()),
                 Json.time(job.state() == JobState.PENDING ? job.pausedUntil() : 0),
                 Json.time(job.firstStartedAt()),
-                Json.time(newest(job).map(AttemptImage::startedAt).orElse(0L)),
+                startedAt(job),
                 Json.time(job.finishedAt()),
                 JobTimes.waitMillis(job, now) / 1000.0,
                 JobTimes.runMillis(job, now) / 1000.0,
-                nodes.stream().limit(full ? Long.MAX_VALUE : MOST_NAMES).toList(),
+                first(nodes, full ? Integer.MAX_VALUE : MOST_NAMES),
                 nodes.size(),
                 onVirtualGpu(job),
                 job.cause().map(Cause::name).orElse(null),
@@ -191,9 +242,9 @@ public final class JobShape {
         return flags;
     }
 
-    private JobStatus.Reason reason(JobImage job) {
+    private JobStatus.Reason reason(JobImage job, boolean withMessage) {
         PendingReason reason = Reasons.of(views, job);
-        return new JobStatus.Reason(reason.code(), reason.message());
+        return new JobStatus.Reason(reason.code(), withMessage ? reason.message() : "");
     }
 
     static @Nullable Integer exitCode(JobImage job) {

@@ -2,12 +2,14 @@ package io.stoker.server.api.job;
 
 import io.stoker.api.array.Search;
 import io.stoker.api.job.JobSpecification;
+import io.stoker.api.job.JobSpecificationBuilder;
 import io.stoker.model.Admission;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.FailureRules;
+import io.stoker.model.InputRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.RetryRules;
@@ -25,6 +27,7 @@ import io.stoker.model.feature.FrameworkCheckpoints;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
+import io.stoker.model.feature.ReservedNames;
 import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
@@ -52,6 +55,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A job's specification as the API shows it.
@@ -59,73 +63,103 @@ public final class JobSpecShape {
     private JobSpecShape() {}
 
     public static JobSpecification of(JobSpec spec) {
-        return of(spec, spec.worker());
+        return of(spec, null);
     }
 
-    private static JobSpecification of(JobSpec spec, WorkerRequest worker) {
-        return new JobSpecification(
-                Json.lower(spec.kind()),
-                Json.lower(spec.realm()),
-                spec.queue(),
-                spec.user(),
-                spec.priority(),
-                spec.workers(),
-                gpus(worker.gpus()),
-                worker.cpuMilli(),
-                worker.memoryMib(),
-                worker.networkMbps(),
-                worker.scratchMib(),
-                worker.powerWatts(),
-                workload(spec.workload()),
-                variables(spec, false),
-                variables(spec, true),
-                Json.orNull(spec.workingDirectory().orElse("")),
-                time(spec.time()),
-                retries(spec),
-                stop(spec.stop()),
-                elastic(spec.elastic()),
-                roles(spec),
-                topology(spec),
-                checkpoint(spec),
-                preemption(spec),
-                spec.held(),
-                spec.externalId().orElse(null),
-                Json.orNull(spec.dependencies().text()),
-                spec.array().map(ArrayRules::text).orElse(null),
-                spec.reservation().orElse(null),
-                spec.inputs(),
-                Json.orNull(spec.output().file()),
-                MpiJob.is(spec) ? MpiJob.WORD : spec.launch().launcher().word(),
-                Json.orNull(ScriptImage.of(spec)),
-                spec.launch().ranksPerWorker() > 0 ? spec.launch().ranksPerWorker() : null,
-                Json.orNull(spec.logs().progressPattern()),
-                Json.secondsOrNull(spec.logs().keepMillis()),
-                spec.results().promised(),
-                Json.secondsOrNull(spec.results().keepMillis()),
-                spec.output().append(),
-                Json.orNull(NodeSelector.of(spec)),
-                Interactive.of(spec.labels()).ports(),
-                Json.secondsOrNull(Interactive.of(spec.labels()).idleMillis()),
-                WorkerSize.optedIn(spec),
-                Notification.of(spec.environment()).map(JobSpecShape::notification).orElse(null),
-                JobFeature.UPLOAD.usedBy(spec) ? spec.environment().get(JobFiles.UPLOAD) : null,
-                worker.named().counts(),
-                OnePerNode.of(spec),
-                WholeNodes.of(spec).map(JobSpecShape::wholeNodes).orElse(null),
-                WorkerSplit.of(spec).map(WorkerSplit::divided).orElse(List.of()),
-                BindMount.of(spec.environment()).stream().map(BindMount::text).toList(),
-                SetupCommand.of(spec).orElse(null),
-                spec.setupKey().orElse(null),
-                Matrix.of(spec).map(Matrix::asWritten).orElse(Map.of()),
-                privateNames(spec),
-                NamedInputs.texts(spec),
-                Json.orNull(spec.results().name()),
-                spec.search().map(JobSpecShape::search).orElse(null));
+    /// {@return the job of a service or schedule, with the labels that hold no other key}
+    static JobSpecification ofTemplate(JobSpec spec) {
+        var labels = new TreeMap<>(spec.labels());
+        labels.keySet().removeIf(JobSpecShape::isReserved);
+        return of(spec, labels.isEmpty() ? null : labels);
+    }
+
+    private static boolean isReserved(String label) {
+        return label.startsWith(NodeSelector.LABEL + "/")
+                || ReservedNames.setter(label)
+                        .filter(setter -> setter != ReservedNames.Setter.QUEUE_USER)
+                        .isPresent();
+    }
+
+    /// {@return the fields that say what runs, where and when}
+    private static JobSpecificationBuilder placed(JobSpec spec) {
+        WorkerRequest worker = spec.worker();
+        return JobSpecificationBuilder.builder()
+                .kind(Json.lower(spec.kind()))
+                .realm(Json.lower(spec.realm()))
+                .queue(spec.queue())
+                .user(spec.user())
+                .priority(spec.priority())
+                .workers(spec.workers())
+                .gpus(gpus(worker.gpus()))
+                .cpuMilli(worker.cpuMilli())
+                .memoryMib(worker.memoryMib())
+                .bandwidthMbps(worker.networkMbps())
+                .scratchMib(worker.scratchMib())
+                .powerWatts(worker.powerWatts())
+                .workload(workload(spec.workload()))
+                .env(variables(spec, false))
+                .secrets(variables(spec, true))
+                .workdir(Json.orNull(spec.workingDirectory().orElse("")))
+                .time(time(spec.time()))
+                .retries(retries(spec))
+                .stop(stop(spec.stop()))
+                .elastic(elastic(spec.elastic()))
+                .roles(roles(spec))
+                .topology(topology(spec))
+                .checkpoint(checkpoint(spec))
+                .preemption(preemption(spec))
+                .held(spec.held())
+                .taskId(spec.externalId().orElse(null))
+                .dependencies(Json.orNull(spec.dependencies().text()))
+                .array(spec.array().map(ArrayRules::text).orElse(null))
+                .reservation(spec.reservation().orElse(null))
+                .inputs(spec.inputs());
+    }
+
+    private static JobSpecification of(JobSpec spec, @Nullable Map<String, String> labels) {
+        return placed(spec)
+                .output(Json.orNull(spec.output().file()))
+                .launcher(MpiJob.is(spec) ? MpiJob.WORD : spec.launch().launcher().word())
+                .image(Json.orNull(ScriptImage.of(spec)))
+                .ranksPerWorker(
+                        spec.launch().ranksPerWorker() > 0 ? spec.launch().ranksPerWorker() : null)
+                .progressPattern(Json.orNull(spec.logs().progressPattern()))
+                .keepLogsSeconds(Json.secondsOrNull(spec.logs().keepMillis()))
+                .outputs(spec.results().promised())
+                .keepOutputsSeconds(Json.secondsOrNull(spec.results().keepMillis()))
+                .outputAppend(spec.output().append())
+                .nodeSelector(Json.orNull(NodeSelector.of(spec)))
+                .ports(Interactive.of(spec.labels()).ports())
+                .idleTimeoutSeconds(Json.secondsOrNull(Interactive.of(spec.labels()).idleMillis()))
+                .rightSize(WorkerSize.optedIn(spec))
+                .notify_(
+                        Notification.of(spec.environment())
+                                .map(JobSpecShape::notification)
+                                .orElse(null))
+                .upload(
+                        JobFeature.UPLOAD.usedBy(spec)
+                                ? spec.environment().get(JobFiles.UPLOAD)
+                                : null)
+                .requests(spec.worker().named().counts())
+                .onePerNode(OnePerNode.of(spec))
+                .wholeNodes(WholeNodes.of(spec).map(JobSpecShape::wholeNodes).orElse(null))
+                .split(WorkerSplit.of(spec).map(WorkerSplit::divided).orElse(List.of()))
+                .mounts(BindMount.of(spec.environment()).stream().map(BindMount::text).toList())
+                .setup(SetupCommand.of(spec).orElse(null))
+                .setupKey(spec.setupKey().orElse(null))
+                .matrix(Matrix.of(spec).map(Matrix::asWritten).orElse(Map.of()))
+                .privateEnv(privateNames(spec))
+                .namedInputs(NamedInputs.texts(spec))
+                .result(Json.orNull(spec.results().name()))
+                .search(spec.search().map(JobSpecShape::search).orElse(null))
+                .noInputs(InputRules.of(spec).none() ? Boolean.TRUE : null)
+                .labels(labels)
+                .build();
     }
 
     /// {@return a body that has this shape, as a submission}
     static PrintedFile printed(Tree body, Request request, Controller controller) {
-        return new PrintedFile((Tree.Entries) body, request, controller, JobSpecShape::of);
+        return new PrintedFile((Tree.Entries) body, request, controller, JobSpecShape::ofTemplate);
     }
 
     private static Search search(SearchRules search) {
@@ -139,7 +173,7 @@ public final class JobSpecShape {
     }
 
     private static List<String> privateNames(JobSpec spec) {
-        return spec.privateVariables().names().stream()
+        return spec.privateVariables().ofWorkers().names().stream()
                 .map(RolePrograms::plainName)
                 .distinct()
                 .toList();
@@ -355,7 +389,7 @@ public final class JobSpecShape {
     private static String request(int workers, WorkerRequest worker) {
         GpuRequest gpus = worker.gpus();
         if (gpus.count() == 0) {
-            return "%dx%s cpu".formatted(workers, ReasonText.decimal(worker.cpuMilli()));
+            return workers + "x" + ReasonText.decimal(worker.cpuMilli()) + " cpu";
         }
         String each =
                 gpus.wantsMig()

@@ -1,16 +1,24 @@
 package io.stoker.server.api.job;
 
 import io.stoker.api.WaitHeaders;
+import io.stoker.api.job.Job;
 import io.stoker.model.JobState;
+import io.stoker.model.access.AccessRole;
 import io.stoker.model.image.JobImage;
 import io.stoker.model.pending.PendingReason;
+import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
 import io.stoker.server.pace.ServedRequest;
+import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.server.wait.Waiters.Change;
 import io.stoker.server.wait.Waiters.Waiter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -19,6 +27,10 @@ import java.util.function.Predicate;
 /// header, or while too many requests wait, it is over from the start.
 public final class JobWait implements AutoCloseable {
     private static final long REASON_MILLIS = 1_000;
+    private static final int MAX_JOBS = 200;
+
+    /// How long the end of one job waits for those of the next, to be told with them.
+    private static final long NEXT_ENDS_MILLIS = 1_000;
 
     private final Request request;
     private final Views views;
@@ -49,6 +61,65 @@ public final class JobWait implements AutoCloseable {
         // A task that never started ends by an event of its array.
         arrayId.ifPresent(id -> subscribe(Change.JOB, id));
         waiter.ifPresent(one -> request.client().onDisconnect(one::wake));
+    }
+
+    /// {@return the route that waits for many jobs}
+    static Route endsRoute(Controller controller) {
+        return Route.get(
+                        "/api/v1/job-ends",
+                        "jobs",
+                        "Whole jobs in the given order, up to the first that has not ended",
+                        request -> ends(request, controller))
+                .needs(AccessRole.VIEWER)
+                .query("jobs", "string", "up to 200 ids or tasks, such as 12,14_7")
+                .fields()
+                .lists(Job.class);
+    }
+
+    private static Reply ends(Request request, Controller controller) {
+        Views views = controller.views();
+        String text = request.query().value("jobs").orElse("");
+        List<String> names =
+                JobNumbers.names(text, MAX_JOBS)
+                        .orElseThrow(() ->
+                                Problem.parameter(
+                                        "jobs",
+                                        "expected 1 to %d ids or tasks such as 12,14_7, found '%.200s'"
+                                                .formatted(MAX_JOBS, text)));
+        try (var wait = new JobWait(request, views, JobNumbers.of(names.getFirst(), views))) {
+            List<JobImage> jobs = wait.reachedWith(names.subList(1, names.size()));
+            var shape = new JobShape(views, controller.now());
+            var rest = new Listing.Rest(Optional.empty(), 0, jobs.size());
+            return wait.stamp(
+                    Listing.whole(request.query())
+                            .envelope("JobList", views.index(), jobs, shape::full, rest));
+        }
+    }
+
+    /// {@return the job of [#reached], and the next ones while the one before has ended}
+    private List<JobImage> reachedWith(List<String> next) {
+        List<JobImage> jobs = new ArrayList<>(List.of(reached()));
+        long untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(NEXT_ENDS_MILLIS);
+        try {
+            for (int at = 0; at < next.size() && jobs.getLast().state().terminal(); at++) {
+                jobs.add(endOf(JobNumbers.of(next.get(at), views), untilNanos));
+            }
+            return jobs;
+        } catch (ProblemException unknown) {
+            // The request that begins with it gets the refusal.
+            return jobs;
+        }
+    }
+
+    private JobImage endOf(long id, long untilNanos) {
+        subscribe(Change.JOB, id);
+        JobImage job = JobNumbers.job(id, views);
+        while (!job.state().terminal()
+                && untilNanos - System.nanoTime() > 0
+                && await(Math.ceilDiv(untilNanos - System.nanoTime(), 1_000_000))) {
+            job = JobNumbers.job(id, views);
+        }
+        return job;
     }
 
     private static long millis(Request request) {

@@ -295,7 +295,7 @@ public final class ScheduleRoutes implements ResourceApi {
                         schedule.cron().zone(),
                         Json.lower(schedule.overlap()),
                         schedule.paused(),
-                        JobSpecShape.of(schedule.job()),
+                        JobSpecShape.ofTemplate(schedule.job()),
                         schedule.workflow().map(ScheduleRoutes::steps).orElse(null)),
                 new Schedule.Status(
                         next,

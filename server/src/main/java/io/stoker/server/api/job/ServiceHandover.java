@@ -99,14 +99,14 @@ record ServiceHandover(Asking asking, Optional<UploadStore> uploads) {
                 warnings.add(
                         "inputs: the result %s is now shared with %s; its owner keeps it"
                                 .formatted(name.id(), after.user())));
-        if (!after.privateVariables().isEmpty()) {
+        if (!after.privateVariables().ofWorkers().isEmpty()) {
             warnings.add(
                     "env: %s can read the private variables of %s in the replicas; replace %s"
                             .formatted(
                                     after.user(),
                                     before.user(),
                                     String.join(
-                                            ", ", after.privateVariables().encrypted().keySet())));
+                                            ", ", after.privateVariables().ofWorkers().names())));
         }
         return warnings;
     }

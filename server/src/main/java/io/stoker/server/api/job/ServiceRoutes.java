@@ -319,11 +319,14 @@ public record ServiceRoutes(
                             .withWarnings(warnings(admitted, spec)));
         }
         Asking.Done done = asking.ask(admitted.proposal());
-        boolean replaced = done.subject() == 1;
+        boolean replaced = done.subject() != ServiceCommand.PutService.CREATED;
         Reply.Full reply =
                 Reply.json(
                                 replaced || done.replayed() ? 200 : 201,
                                 shape().of(known(spec.name()), replaced, null)
+                                        .withUnchanged(
+                                                done.subject()
+                                                        == ServiceCommand.PutService.UNCHANGED)
                                         .withWarnings(warnings(admitted, spec)))
                         .with("Location", PATH + "/" + spec.name());
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;

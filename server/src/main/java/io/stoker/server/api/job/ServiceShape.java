@@ -9,6 +9,8 @@ import io.stoker.api.service.ServiceEndpoint;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.reason.ReplicaProblem;
+import io.stoker.model.route.Adapters;
+import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import io.stoker.model.route.RouteRules;
 import io.stoker.model.service.ScalingRules;
@@ -17,12 +19,14 @@ import io.stoker.model.service.ServiceSpec;
 import io.stoker.model.service.ServiceStatus;
 import io.stoker.model.service.ServiceStatus.Phase;
 import io.stoker.model.service.ServiceStatus.Replica;
+import io.stoker.server.api.cost.RightSizing;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +45,7 @@ record ServiceShape(Views views, long now) {
                 spec(service.spec()),
                 status(service),
                 replaced,
+                null,
                 dryRun,
                 null);
     }
@@ -55,8 +60,6 @@ record ServiceShape(Views views, long now) {
 
     static InferenceService.Spec spec(ServiceSpec spec) {
         ScalingRules scaling = spec.scaling();
-        RouteRules route = spec.route();
-        RouteOptions options = route.options();
         ServiceSpec.Rollout rollout = spec.rollout();
         ReplicaTemplate template = spec.template();
         return new InferenceService.Spec(
@@ -75,26 +78,7 @@ record ServiceShape(Views views, long now) {
                         scaling.engine().map(ScalingRules.EngineMetric::path).orElse(null)),
                 probe(template.readiness()),
                 template.liveness().map(ServiceShape::probe).orElse(null),
-                new InferenceService.Routing(
-                        Json.lower(route.balance()).replace('_', '-'),
-                        route.retries(),
-                        route.rateLimit(),
-                        route.tokenRateLimit(),
-                        route.maxConcurrency(),
-                        route.queueSize(),
-                        seconds(route.queueTimeoutMillis()),
-                        seconds(route.firstByteTimeoutMillis()),
-                        seconds(route.idleTimeoutMillis()),
-                        route.maxBodyBytes(),
-                        spec.models(),
-                        new RoutingOptions(
-                                options.burst(),
-                                options.paths(),
-                                options.origins(),
-                                options.sessionHeader(),
-                                options.discoverModels(),
-                                options.streamUsage(),
-                                route.repeatsAll())),
+                routing(spec),
                 new InferenceService.Rollout(
                         rollout.surge(),
                         rollout.unavailable() < 0 ? null : rollout.unavailable(),
@@ -103,7 +87,35 @@ record ServiceShape(Views views, long now) {
                         rollout.canaryPercent() == 0 ? null : rollout.canaryPercent()),
                 seconds(template.drainMillis()),
                 spec.spread(),
-                JobSpecShape.of(template.job()));
+                JobSpecShape.ofTemplate(template.job()));
+    }
+
+    private static InferenceService.Routing routing(ServiceSpec spec) {
+        RouteRules route = spec.route();
+        RouteOptions options = route.options();
+        Map<String, String> labels = spec.template().job().labels();
+        return new InferenceService.Routing(
+                Json.lower(route.balance()).replace('_', '-'),
+                route.retries(),
+                route.rateLimit(),
+                route.tokenRateLimit(),
+                route.maxConcurrency(),
+                route.queueSize(),
+                seconds(route.queueTimeoutMillis()),
+                seconds(route.firstByteTimeoutMillis()),
+                seconds(route.idleTimeoutMillis()),
+                route.maxBodyBytes(),
+                spec.models(),
+                new RoutingOptions(
+                        options.burst(),
+                        options.paths(),
+                        options.origins(),
+                        options.sessionHeader(),
+                        options.discoverModels(),
+                        options.streamUsage(),
+                        route.repeatsAll()),
+                labels.get(EngineKey.LABEL),
+                labels.containsKey(Adapters.LABEL) ? Adapters.of(labels) : null);
     }
 
     private static InferenceService.Probe probe(ReplicaTemplate.Probe probe) {

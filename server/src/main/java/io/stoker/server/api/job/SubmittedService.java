@@ -6,6 +6,7 @@ import io.stoker.model.files.JobFiles;
 import io.stoker.model.service.Service;
 import io.stoker.model.service.ServiceSpec;
 import io.stoker.server.access.Identity;
+import io.stoker.server.api.cost.RightSizing;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
 import io.stoker.server.http.Request;

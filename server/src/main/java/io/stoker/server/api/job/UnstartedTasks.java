@@ -81,6 +81,10 @@ record UnstartedTasks(Views views, List<JobImage> arrays, boolean grouped) {
         return idsAfter(id).limit(max).mapToObj(views::anyJob).flatMap(Optional::stream);
     }
 
+    boolean marksAny() {
+        return grouped && !arrays.isEmpty();
+    }
+
     /// {@return the item, with the indices that it stands for if it is the first of a group}
     Job marked(Job job) {
         Job.Metadata metadata = job.metadata();

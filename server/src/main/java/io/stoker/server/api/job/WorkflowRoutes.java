@@ -188,7 +188,7 @@ public final class WorkflowRoutes implements ResourceApi {
 
     private Reply cancel(Request request) {
         WorkflowRun run = known(request);
-        CancelRequest body = JobRoutes.cancelRequest(request);
+        CancelRequest body = Bodies.fields(request, JobRoutes::cancelRequest);
         return act(
                 run,
                 at ->

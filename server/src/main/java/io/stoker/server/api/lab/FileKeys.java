@@ -25,9 +25,7 @@ import java.util.function.UnaryOperator;
 record FileKeys<R>(SettingTable<R> table, boolean experimentKeys) {
 
     String key(SettingRow row) {
-        return experimentKeys && !row.experimentKey().isEmpty()
-                ? row.experimentKey()
-                : SettingRow.nameOf(row.key());
+        return experimentKeys ? row.fileKey() : SettingRow.nameOf(row.key());
     }
 
     Map<String, Object> write(R resource, Predicate<SettingRow> shown) {

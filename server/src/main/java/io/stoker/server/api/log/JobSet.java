@@ -12,25 +12,37 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Request;
 import io.stoker.server.view.Views;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Goes through the jobs that a request names, with an array's tasks in the array's place.
 final class JobSet {
     private static final int MAX_JOBS = 200;
+    private static final Pattern ENTRY = Pattern.compile("([^.]+)(?:\\.(\\d{1,9})\\.([^.]*))?");
 
     /// Tasks whose records are looked up together.
     private static final int BATCH_TASKS = 1_000;
 
     /// @param named the job's own id, or its array's
     /// @param cursor leads to this job
-    record Member(long named, JobImage job, String cursor) {}
+    record Member(long named, JobImage job, Place place, String cursor) {}
+
+    /// One entry of `jobs`: a job, and where its log is to be read.
+    record Place(String name, Optional<Long> attempt, LineCursor cursor) {
+        Place(String name) {
+            this(name, Optional.empty(), LineCursor.read(""));
+        }
+    }
 
     private final Views views;
-    private final List<Long> ids;
+    private final List<Place> ids;
+    private final boolean onlyEnded;
     private final Optional<ArrayRules> tasks;
     private final ArrayDeque<Member> found = new ArrayDeque<>();
 
@@ -38,10 +50,12 @@ final class JobSet {
     private int position;
 
     private int place;
+    private @Nullable Long unfinished;
 
     JobSet(Request.Query query, Views views) {
         this.views = views;
         this.ids = ids(query.value("jobs").orElse(""), views);
+        this.onlyEnded = query.flag("ended");
         this.tasks = query.value("tasks").map(JobSet::indices);
         String cursor = query.value("cursor").orElse("0-0");
         if (!cursor.matches("\\d{1,7}-\\d{1,7}")) {
@@ -52,7 +66,7 @@ final class JobSet {
         this.place = Integer.parseInt(cursor.split("-")[1]);
     }
 
-    private static List<Long> ids(String text, Views views) {
+    private static List<Place> ids(String text, Views views) {
         if (text.matches("w[1-9]\\d{0,17}")) {
             return views
                     .resource(WorkflowRun.KIND, text.substring(1), WorkflowRun.class)
@@ -64,18 +78,30 @@ final class JobSet {
                                                     + text)))
                     .steps()
                     .stream()
-                    .map(WorkflowRun.Step::jobId)
+                    .map(step -> new Place(Long.toString(step.jobId())))
                     .toList();
         }
-        String[] words = text.split(",", -1);
-        if (words.length > MAX_JOBS
-                || !Arrays.stream(words).allMatch(word -> word.matches("\\d{1,18}"))) {
-            throw Problem.parameter(
-                    "jobs",
-                    "expected 1 to %d ids such as 12,14, or a workflow's run such as w12, found '%.200s'"
-                            .formatted(MAX_JOBS, text));
+        String[] entries = text.split(",", -1);
+        List<Place> places = new ArrayList<>();
+        for (String one : entries) {
+            Matcher entry = ENTRY.matcher(one);
+            if (entries.length > MAX_JOBS
+                    || !entry.matches()
+                    || JobNumbers.names(entry.group(1), 1).isEmpty()) {
+                throw Problem.parameter(
+                        "jobs",
+                        "expected 1 to %d ids such as 12,14_7, each alone or as ID.ATTEMPT.CURSOR, or a workflow's run such as w12, found '%.200s'"
+                                .formatted(MAX_JOBS, text));
+            }
+            places.add(
+                    entry.group(2) == null
+                            ? new Place(one)
+                            : new Place(
+                                    entry.group(1),
+                                    Optional.of(Long.valueOf(entry.group(2))),
+                                    LineCursor.read(entry.group(3))));
         }
-        return Arrays.stream(words).map(Long::valueOf).toList();
+        return places;
     }
 
     private static ArrayRules indices(String text) {
@@ -89,6 +115,11 @@ final class JobSet {
 
     boolean hasMore() {
         return !found.isEmpty() || position < ids.size();
+    }
+
+    /// {@return the job before which the set has stopped, because only ended ones are wanted}
+    @Nullable Long unfinished() {
+        return unfinished;
     }
 
     /// {@return what leads to the jobs that were not passed yet}
@@ -110,11 +141,25 @@ final class JobSet {
     }
 
     private void lookUp() {
-        JobImage named = JobNumbers.job(ids.get(position), views);
+        Place from = ids.get(position);
+        JobImage named = JobNumbers.job(JobNumbers.of(from.name(), views), views);
+        if (onlyEnded && !named.state().terminal()) {
+            unfinished = named.id();
+            position = ids.size();
+            return;
+        }
         if (named.tasks().isEmpty()) {
-            found.add(new Member(named.id(), named, position++ + "-0"));
+            found.add(
+                    new Member(
+                            named.spec().task().map(ArrayTask::arrayId).orElse(named.id()),
+                            named,
+                            from,
+                            position++ + "-0"));
             place = 0;
             return;
+        }
+        if (from.attempt().isPresent()) {
+            LogReads.requireNoArray(named);
         }
         ArrayRules array = named.spec().array().orElseThrow();
         int end = Math.min(array.count(), place + BATCH_TASKS);
@@ -131,6 +176,7 @@ final class JobSet {
                         new Member(
                                 named.id(),
                                 task,
+                                from,
                                 position + "-" + ArrayTask.placeOf(named.id(), id)));
             }
         }

@@ -2,7 +2,9 @@ package io.stoker.server.api.log;
 
 import static io.stoker.api.ApiVersion.V1;
 
+import io.stoker.api.Parts;
 import io.stoker.api.job.LogLines;
+import io.stoker.api.job.LogLinesBuilder;
 import io.stoker.model.capacity.Allocation;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
@@ -73,6 +75,10 @@ final class LineReads {
             return one.line().open() && !ranks.removed(one.rank());
         }
 
+        List<WorkerLines.Line> lines() {
+            return merged.lines().stream().map(MergedLines.RankLine::line).toList();
+        }
+
         boolean hasNews() {
             return complete || merged.more() || !merged.lines().isEmpty();
         }
@@ -86,6 +92,7 @@ final class LineReads {
         private final Map<WorkerImage, Missing> unread;
         private final PageRead page;
         private final boolean joined;
+        private final boolean follows;
 
         /// @param firstBytes the most that a worker's first answer may have
         private Begun(
@@ -96,8 +103,9 @@ final class LineReads {
                 int firstBytes) {
             Request.Query query = request.query();
             this.end = end;
-            this.ended = wait.filter(JobWait::asked).isPresent() && end.reached();
+            this.ended = wait.map(JobWait::asked).orElse(true) && end.reached();
             this.joined = isJoined(request);
+            this.follows = query.flag("follow");
             Ranks ranks = Ranks.of(end.job(), end.attempt());
             String named = query.value("rank").orElse("all");
             List<WorkerImage> chosen = LineReads.workers(named, end.job(), ranks);
@@ -106,7 +114,7 @@ final class LineReads {
             long sinceAt = sinceAt(query);
             String pattern = pattern(query);
             int tail = cursor.offsets().isEmpty() ? tail(query) : 0;
-            boolean whole = wait.isPresent() && query.flag("follow") && chosen.size() > 1 && !ended;
+            boolean whole = follows && chosen.size() > 1 && !ended;
             List<Question> questions = new ArrayList<>();
             Set<Integer> silent = new HashSet<>();
             for (WorkerImage worker : logs.workers()) {
@@ -125,7 +133,7 @@ final class LineReads {
                                 tail,
                                 Math.min(firstBytes, PageRead.share(workers())),
                                 whole && !(ranks.removed(rank) && worker.exit().isPresent()),
-                                wait.filter(JobWait::waits).isPresent() && !ended,
+                                wait.map(JobWait::waits).orElse(follows) && !ended,
                                 joined));
             }
             this.page = new PageRead(nodes, questions, cursor.dueAt(), silent::contains);
@@ -135,24 +143,35 @@ final class LineReads {
             return logs.workers().size();
         }
 
-        LogLines finish() {
-            return json(end.job(), Optional.of(end.attempt()), collect(this), false, joined);
+        /// @param lines gets the page's items as the nodes gave them
+        LogLines finish(List<WorkerLines.Line> lines) {
+            Read read = collect(this);
+            lines.addAll(read.lines());
+            return LogLinesBuilder.builder(
+                            json(end.job(), Optional.of(end.attempt()), read, false, joined))
+                    .complete(read.complete())
+                    .watched(follows ? read.told() : null)
+                    .build();
         }
     }
 
-    /// {@return the first page of one of several jobs that are read at once}
-    Begun begin(Request request, JobImage job, AttemptImage attempt) {
+    /// {@return a page of one of several jobs that are read at once}
+    Begun begin(Request request, JobImage job, AttemptImage attempt, LineCursor cursor) {
         var end = new LogEnd(controller.views(), job, attempt, controller.now());
-        return new Begun(
-                request, end, LineCursor.read(""), Optional.empty(), PageRead.share(MOST_RANKS));
+        return new Begun(request, end, cursor, Optional.empty(), PageRead.share(MOST_RANKS));
     }
 
+    /// {@return whether the texts travel as bytes, many lines in one}
     private static boolean isJoined(Request request) {
-        Optional<String> value = request.header(LogLines.HEADER);
-        if (value.isPresent() && !value.get().equals(LogLines.JOINED)) {
-            throw Problem.parameter(LogLines.HEADER, "expected joined, found " + value.get());
-        }
-        return value.isPresent() && !request.prefers("text/plain");
+        return request.prefers(Parts.LINES) && !request.prefers("text/plain");
+    }
+
+    /// @param lines those of all items in `pages`
+    static Reply reply(Request request, Record pages, List<WorkerLines.Line> lines) {
+        return isJoined(request)
+                ? Reply.parts(
+                        Parts.LINES, pages, lines.stream().map(WorkerLines.Line::bytes).toList())
+                : Reply.json(pages);
     }
 
     Reply read(Request request) {
@@ -172,8 +191,10 @@ final class LineReads {
             return wait.stamp(
                     request.prefers("text/plain")
                             ? text(job, read)
-                            : Reply.json(
-                                    json(job, attempt, read, wait.asked(), isJoined(request))));
+                            : reply(
+                                    request,
+                                    json(job, attempt, read, wait.asked(), isJoined(request)),
+                                    read.lines()));
         }
     }
 
@@ -380,7 +401,7 @@ final class LineReads {
                 "LogLines",
                 job.id(),
                 attempt.map(AttemptImage::number).orElse(null),
-                merged.lines().stream().map(one -> line(read, one)).toList(),
+                merged.lines().stream().map(one -> line(read, one, joined)).toList(),
                 missing,
                 read.rankCount(),
                 new LineCursor(merged.next(), dueAt).text(),
@@ -392,11 +413,11 @@ final class LineReads {
                 waits ? read.told() : null);
     }
 
-    private static LogLines.Line line(Read read, MergedLines.RankLine one) {
+    private static LogLines.Line line(Read read, MergedLines.RankLine one, boolean joined) {
         return new LogLines.Line(
                 read.ranks().rank(one.rank()),
                 Instant.ofEpochMilli(one.line().at()).toString(),
-                one.line().text(),
+                joined ? "" : one.line().text(),
                 read.isOpen(one),
                 read.ranks().member(one.rank()),
                 read.ranks().programs() ? read.ranks().role(one.rank()) : null);

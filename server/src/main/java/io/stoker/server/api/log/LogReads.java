@@ -82,8 +82,11 @@ final class LogReads {
 
     /// {@return the attempt that a request names, or the newest; empty when there is none yet}
     static Optional<AttemptImage> attempt(Request.Query query, JobImage job) {
-        Optional<Long> number = query.number("attempt");
-        Optional<Long> epoch = query.number("epoch");
+        return attempt(query.number("attempt"), query.number("epoch"), job);
+    }
+
+    static Optional<AttemptImage> attempt(
+            Optional<Long> number, Optional<Long> epoch, JobImage job) {
         if (number.isEmpty() && epoch.isEmpty()) {
             return JobShape.newest(job);
         }

@@ -3,8 +3,8 @@ package io.stoker.server.api.log;
 import io.stoker.api.explain.LastError;
 import io.stoker.api.job.LogLines;
 import io.stoker.api.job.LogPieces;
-import io.stoker.api.stream.FirstLines;
 import io.stoker.api.stream.LogChanges;
+import io.stoker.api.stream.LogPages;
 import io.stoker.model.access.AccessRole;
 import io.stoker.server.api.job.JobNumbers;
 import io.stoker.server.api.resource.ResourceApi;
@@ -110,9 +110,14 @@ public final class LogRoutes implements ResourceApi {
                 .query(
                         "jobs",
                         "string",
-                        "up to 200 ids such as 12,14, or a workflow's run such as w12; an array stands for its tasks")
+                        "up to 200 ids such as 12,14_7, or a workflow's run such as w12; an array stands for its tasks. ID.ATTEMPT.CURSOR continues one log, and begins it with an empty CURSOR")
+                .query("ended", "boolean", "stops before the first of `jobs` that has not ended")
+                .query(
+                        "follow",
+                        "boolean",
+                        "as for one job; `log-changes` then reports the next output")
                 .query("tasks", "string", "only these indices of an array, such as 0-99")
-                .replies(FirstLines.class);
+                .replies(LogPages.class);
     }
 
     private static Route ofLines(Route route) {

@@ -135,19 +135,17 @@ final class PageRead {
                 .toList();
     }
 
+    /// All that was read of a due rank is shown. So as much again wastes at most half, and a rank
+    /// that prints alone soon gets large answers.
     private Question next(Rank rank) {
         return WorkerLinesQuestionBuilder.builder(rank.first)
                 .offset(rank.last.nextOffset())
                 .tail(0)
-                .mostBytes(share(ranks.size()))
+                .mostBytes(Math.clamp(bytes(rank.lines), share(ranks.size()), MAX_BYTES))
                 .build();
     }
 
-    private static long bytes(List<Line> lines) {
-        return lines.stream().mapToLong(line -> bytes(line.text())).sum();
-    }
-
-    static long bytes(String line) {
-        return line.length() + LINE_BYTES;
+    static long bytes(List<Line> lines) {
+        return lines.stream().mapToLong(line -> line.bytes().length + LINE_BYTES).sum();
     }
 }

@@ -43,7 +43,7 @@ final class RememberedLines {
     private long bytes;
 
     private static int bytes(Line line) {
-        return LINE_BYTES + 2 * line.text().length();
+        return LINE_BYTES + line.bytes().length;
     }
 
     /// Takes what was read.
@@ -54,8 +54,7 @@ final class RememberedLines {
         Memory memory =
                 Optional.ofNullable(workers.remove(question.worker())).orElseGet(Memory::new);
         bytes -= memory.bytes;
-        List<Line> newest = newest(read.lines());
-        long from = newest.getFirst().offset();
+        long from = read.lines().getFirst().offset();
         // Older lines take the place of what is remembered only where they reach its end.
         boolean covers = from < memory.from && read.nextOffset() >= memory.to;
         if (from > memory.to || covers) {
@@ -63,9 +62,12 @@ final class RememberedLines {
             memory.from = from;
             memory.to = from;
         }
-        for (Line line : newest) {
-            if (line.offset() >= memory.to) {
-                memory.add(line);
+        for (Line item : read.lines()) {
+            // Only an item that begins in what is remembered needs to be split.
+            for (Line line : item.offset() < memory.to ? item.split() : List.of(item)) {
+                if (line.offset() >= memory.to) {
+                    memory.add(line);
+                }
             }
         }
         memory.to = Math.max(memory.to, read.nextOffset());
@@ -74,19 +76,6 @@ final class RememberedLines {
         while (bytes > MOST_IN_ALL) {
             bytes -= workers.pollFirstEntry().getValue().bytes;
         }
-    }
-
-    /// {@return single lines from the end, no fewer than a worker's memory holds}
-    private static List<Line> newest(List<Line> joined) {
-        List<Line> lines = new ArrayList<>();
-        long size = 0;
-        for (int at = joined.size() - 1; at >= 0 && size <= MOST_EACH; at--) {
-            for (Line line : joined.get(at).split().reversed()) {
-                lines.add(line);
-                size += bytes(line);
-            }
-        }
-        return lines.reversed();
     }
 
     /// {@return what is remembered of a log, in the manner of its node; empty for none}
@@ -110,7 +99,7 @@ final class RememberedLines {
 
     private static void find(Question question, Memory memory, List<Line> found) {
         BoundedPattern pattern = BoundedPattern.of(question.pattern());
-        for (Line line : memory.lines) {
+        for (Line line : memory.lines.stream().flatMap(item -> item.split().stream()).toList()) {
             if (line.offset() >= question.offset()
                     && line.at() >= question.sinceAt()
                     && (pattern.foundIn(line.text())

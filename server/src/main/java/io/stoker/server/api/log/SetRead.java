@@ -2,13 +2,14 @@ package io.stoker.server.api.log;
 
 import io.stoker.api.ApiVersion;
 import io.stoker.api.job.LogLines;
-import io.stoker.api.stream.FirstLines;
+import io.stoker.api.stream.LogPages;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.image.JobImage;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
+import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.Views;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class SetRead {
     private final int maxWorkers;
     private final long beganNanos = System.nanoTime();
     private final ArrayDeque<Started> started = new ArrayDeque<>();
-    private final List<FirstLines.FirstPage> items = new ArrayList<>();
+    private final List<LogPages.JobPage> items = new ArrayList<>();
     private int workers;
     private boolean refused;
 
@@ -45,20 +46,24 @@ final class SetRead {
     }
 
     Reply reply() {
+        List<WorkerLines.Line> read = new ArrayList<>();
         long bytes = 0;
         while (bytes < MAX_BYTES && startMore()) {
             Started next = started.remove();
             workers -= next.page().workers();
-            LogLines page = next.page().finish();
-            bytes += page.items().stream().mapToLong(line -> PageRead.bytes(line.text())).sum();
+            int before = read.size();
+            LogLines page = next.page().finish(read);
+            bytes += PageRead.bytes(read.subList(before, read.size()));
             String task = next.member().job().spec().task().map(ArrayTask::text).orElse(null);
-            items.add(new FirstLines.FirstPage(next.member().named(), task, page));
+            items.add(new LogPages.JobPage(next.member().named(), task, page));
         }
         String cursor =
                 started.isEmpty()
                         ? jobs.hasMore() ? jobs.cursor() : null
                         : started.element().member().cursor();
-        return Reply.json(new FirstLines(ApiVersion.V1, "FirstLines", items, cursor));
+        Long unfinished = cursor == null ? jobs.unfinished() : null;
+        return LineReads.reply(
+                request, new LogPages(ApiVersion.V1, "LogPages", items, cursor, unfinished), read);
     }
 
     /// {@return whether any job's lines are on their way}
@@ -84,9 +89,14 @@ final class SetRead {
 
     private void start(JobSet.Member member) {
         JobImage job = member.job();
-        if (job.attemptCount() >= attempt) {
-            LogReads.attempt(request.query(), job)
-                    .map(one -> lines.begin(request, job, one))
+        JobSet.Place place = member.place();
+        if (place.attempt().isPresent() || job.attemptCount() >= attempt) {
+            Request.Query query = request.query();
+            LogReads.attempt(
+                            place.attempt().or(() -> query.number("attempt")),
+                            query.number("epoch"),
+                            job)
+                    .map(one -> lines.begin(request, job, one, place.cursor()))
                     .ifPresent(page -> {
                         started.add(new Started(member, page));
                         workers += page.workers();

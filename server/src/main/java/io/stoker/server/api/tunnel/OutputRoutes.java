@@ -4,15 +4,11 @@ import io.stoker.api.job.JobOutputs;
 import io.stoker.api.job.OutputListing;
 import io.stoker.api.result.ResultStatus;
 import io.stoker.model.access.AccessRole;
-import io.stoker.model.capacity.Allocation;
-import io.stoker.model.command.Rejection;
 import io.stoker.model.command.ResultCommand;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.image.AttemptImage;
 import io.stoker.model.image.JobImage;
-import io.stoker.model.image.WorkerImage;
-import io.stoker.model.result.JobResult;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.FolderEntry;
 import io.stoker.protocol.proto.ResultEntry;
@@ -32,16 +28,12 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.result.FolderReading;
-import io.stoker.server.result.PartCopies;
 import io.stoker.server.result.ResultReading;
 import io.stoker.server.result.ResultShape;
 import io.stoker.server.result.ResultViews;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -331,77 +323,13 @@ final class OutputRoutes {
                 .toList();
     }
 
-    /// Every node that can be reached deletes its part, before one that cannot is reported.
     private Reply deleteOutputs(Request request) {
-        JobImage job = JobNumbers.job(request, controller.views());
-        String argument = tunnels.target(job, Request.Query.EMPTY, LOCATE).argument();
-        requireUnneeded(job);
-        Set<Integer> nodes = new HashSet<>();
-        List<JobOutputs> deleted = new ArrayList<>();
-        List<ProblemException> failures = new ArrayList<>();
-        for (AttemptImage attempt : job.attempts().reversed()) {
-            for (WorkerImage worker : attempt.workers()) {
-                Allocation place = worker.allocation();
-                var target =
-                        new TunnelRequest(
-                                place.nodeId(),
-                                job.id(),
-                                attempt.epoch(),
-                                place.rank(),
-                                TunnelRequest.DELETE_OUTPUTS,
-                                argument);
-                try {
-                    controller.requireAccess(target);
-                    // A node that has left has passed its results on.
-                    if (whole.views().node(place.nodeId()).isPresent()
-                            && nodes.add(place.nodeId())) {
-                        deleted.add(ask(target, DELETE_SECONDS));
-                    }
-                } catch (ProblemException unreachable) {
-                    failures.add(unreachable);
-                }
-            }
-        }
-        try (var copies = new PartCopies(whole)) {
-            if (results.record(job.id()).orElse(null) instanceof JobResult result) {
-                copies.delete(result);
-            }
-        } catch (IOException failed) {
-            failures.add(
-                    new ProblemException(
-                            Problem.of(
-                                    ProblemCode.WORKER_UNREACHABLE,
-                                    "job %d: %s".formatted(job.id(), failed.getMessage()))));
-        }
-        if (!failures.isEmpty()) {
-            throw failures.getFirst();
-        }
-        return Reply.json(deleted.isEmpty() ? new JobOutputs(0, "", "", null) : deleted.getFirst());
+        return Reply.json(deletion().deleteOne(JobNumbers.job(request, controller.views())));
     }
 
-    private void requireUnneeded(JobImage job) {
-        if (results.beingSaved().contains(job.id())) {
-            throw new ProblemException(
-                    Problem.of(
-                            new Rejection.WrongState(
-                                    job.id(),
-                                    job.state(),
-                                    "its result is being saved under a name; `stoker results` shows it")));
-        }
-        long folder = job.spec().task().map(task -> task.arrayId()).orElse(job.id());
-        boolean read =
-                controller.views().jobs().stream()
-                        .filter(one -> !one.state().terminal())
-                        .flatMap(one -> one.spec().inputs().stream())
-                        .anyMatch(id -> id == folder || id == job.id());
-        if (read || !job.state().terminal()) {
-            String why =
-                    read
-                            ? "a job that has not ended reads its outputs"
-                            : "its outputs can be deleted once it has ended";
-            throw new ProblemException(
-                    Problem.of(new Rejection.WrongState(job.id(), job.state(), why)));
-        }
+    OutputDeletion deletion() {
+        return new OutputDeletion(
+                controller, whole, tunnels, target -> ask(target, DELETE_SECONDS));
     }
 
     private JobOutputs ask(TunnelRequest target, long seconds) {

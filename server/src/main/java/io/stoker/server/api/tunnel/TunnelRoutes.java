@@ -94,6 +94,11 @@ public final class TunnelRoutes implements ResourceApi {
                         e -> EventText.of("the result %s changed", e.subject().id())));
     }
 
+    /// {@return why the outputs of some of these jobs are not deleted}
+    public Map<Long, RuntimeException> deleteOutputs(List<JobImage> jobs) {
+        return outputs.deletion().deleteAll(jobs);
+    }
+
     private List<Route> tunnels() {
         return List.of(
                 route("exec", "runs a command in a worker"),

@@ -172,6 +172,7 @@ public final class Gate {
                 switch (refused.reason()) {
                     case MALFORMED, UNKNOWN -> ProblemCode.INVALID_TOKEN;
                     case EXPIRED -> ProblemCode.EXPIRED_TOKEN;
+                    case DISABLED -> ProblemCode.USER_DISABLED;
                     case NOT_CAUGHT_UP -> ProblemCode.NOT_LEADER;
                 };
         return new ProblemException(Problem.of(code, "Authorization: " + refused.message()));

@@ -1,7 +1,6 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.api.WaitHeaders;
-import io.stoker.api.job.LogLines;
 import io.stoker.model.edge.Frames;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.server.http.Problem;
@@ -82,7 +81,6 @@ final class Relay implements Filter, AutoCloseable {
                     CONSISTENT,
                     WaitHeaders.MILLIS,
                     WaitHeaders.FOR,
-                    LogLines.HEADER,
                     "user-agent",
                     "x-stoker-csrf",
                     "x-stoker-user");

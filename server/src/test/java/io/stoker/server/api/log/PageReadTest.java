@@ -38,6 +38,7 @@ class PageReadTest {
     }
 
     private long fetched;
+    private long answers;
 
     private static List<Question> questions(LineCursor cursor) {
         return IntStream.range(0, RANKS)
@@ -60,6 +61,7 @@ class PageReadTest {
                 new LineQuestions(asked -> {
                     WorkerLines answer = gang.answer(asked);
                     fetched += answer.lines().size();
+                    answers++;
                     return CompletableFuture.completedFuture(answer);
                 });
         List<Long> times = new ArrayList<>();
@@ -88,6 +90,7 @@ class PageReadTest {
                         rank -> rank == 0 ? 30_000 : 20, (rank, at) -> rank == 0 ? 1 + at : 99_000);
 
         assertThat(fetchesPerLine(gang)).isLessThan(1.1);
+        assertThat(answers).as("a rank that prints alone gets large answers").isLessThan(300);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.BackTest;
 import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.pool.PoolResult;
 import io.stoker.simulator.report.Detail;
@@ -69,6 +70,9 @@ public final class ReportPage {
         out.element("p", "class=\"muted\"", "Simulated. " + String.join(" · ", head.facts()));
         head.notices().forEach(notice -> out.element("p", "class=\"muted\"", "Note: " + notice));
         measures.violations().forEach(each -> out.element("p", "", "Violation: " + each));
+        Optional<BackTest> backTest =
+                measures.recordedWaitSeconds().map(_ -> BackTest.of(measures.jobs()));
+        backTest.ifPresent(test -> out.element("p", "class=\"lead\"", test.ranges()));
         figures();
         out.raw("<div class=\"charts\">");
         ServiceSections.draw(out, services);
@@ -76,6 +80,7 @@ public final class ReportPage {
         overTime();
         distributions();
         WaitSections.draw(out, measures);
+        backTest.ifPresent(test -> WaitSections.backTest(out, test));
         heldTime();
         interruptions();
         users();

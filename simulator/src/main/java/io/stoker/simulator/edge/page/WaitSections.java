@@ -56,7 +56,6 @@ final class WaitSections {
                                     .toList());
             more(out, queues.size()).raw("</section>");
         }
-        measures.recordedWaitSeconds().ifPresent(_ -> backTest(out, BackTest.of(measures.jobs())));
     }
 
     static void backTest(Markup out, BackTest test) {

@@ -100,7 +100,7 @@ class AnchorsTest {
         assertThat(simulated).isCloseTo(exact, within(0.015));
     }
 
-    /// Published is 80 %; see `docs/simulate/comparisons.md` for what lies between.
+    /// Published is 80 %; see `docs/simulate/model-and-accuracy.md` for what lies between.
     @Test
     void recoveryByReplicasNearlyDoublesThat() {
         double simulated = mean(AnchorsTest::goodput, "anchor-replicas", "horizon=5d");

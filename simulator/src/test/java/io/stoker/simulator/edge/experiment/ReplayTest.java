@@ -275,6 +275,20 @@ class ReplayTest {
     }
 
     @Test
+    void theRangeSpansTheSimulatedWaitAndItsCorrectionByEachHalf() throws IOException {
+        var trace = new StringBuilder(PLAIN);
+        for (int i = 0; i < 20; i++) {
+            trace.append("%d,1,1,10,,,%d\n".formatted(1_000 * i, i < 10 ? 25 : 70));
+        }
+
+        BackTest test =
+                run(ONE_GPU + "startup: 10s", trace.toString(), "").backTest().orElseThrow();
+
+        assertThat(test.meanRange()).isEqualTo(new BackTest.Range(10, 70));
+        assertThat(test.ranges()).contains("the mean wait is 10 s to 70 s");
+    }
+
+    @Test
     void ratesOfOneTimeAreAddedUpAndNamed() throws IOException {
         Files.writeString(
                 folder.resolve("load.csv"), "time,requests_per_second\n0,5\n60,5\n0,1\n60,1\n");

@@ -23,7 +23,7 @@ public final class MpiReaders {
     }
 
     private static MpiStep step(List<String> hosts, List<Integer> nodes) {
-        return new MpiStep("1.0", "auto", hosts, nodes, 0, true, false, 1, 1, false);
+        return new MpiStep("1.0", "auto", hosts, nodes, 0, false, 1, 1, false);
     }
 
     private void report(Message message) {

@@ -1,0 +1,321 @@
+package io.stoker.server.pool;
+
+import io.stoker.model.image.JobImage;
+import io.stoker.model.image.NodeImage;
+import io.stoker.model.node.NodeState;
+import io.stoker.server.port.Controller.LogPiece;
+import io.stoker.server.port.NodeLogs;
+import io.stoker.server.port.WorkerLines;
+import io.stoker.server.port.WorkerLines.Line;
+import io.stoker.server.port.WorkerLines.Question;
+import io.stoker.server.port.WorkerLines.Worker;
+import io.stoker.server.view.Views;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies the logs of a node that leaves to this controller's disk, and answers from the copies
+/// when the node cannot. A file's time is its worker's end. Safe for any thread.
+public final class SavedLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(SavedLogs.class);
+    private static final Executor THREADS = Thread::startVirtualThread;
+    private static final long MAX_LOG_BYTES = 16 << 20;
+    private static final long MAX_TOTAL_BYTES = 4L << 30;
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final int DISK_BLOCK_BYTES = 4096;
+    private static final int MAX_NODES_AT_ONCE = 16;
+    private static final Duration KEEP = Duration.ofDays(14);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final Path directory;
+    private final Views views;
+    private final NodeLogs agents;
+    private final Semaphore copying = new Semaphore(MAX_NODES_AT_ONCE);
+    private final Map<Integer, CompletableFuture<Void>> removals = new ConcurrentHashMap<>();
+    private volatile long usedBytes;
+    private volatile long trimmedAt;
+
+    private record Ended(int nodeId, Worker worker, long at, Path file) {}
+
+    private record Stored(File file, long at, long bytes) {}
+
+    private interface Read<T> {
+        T from(SavedLog log) throws IOException;
+    }
+
+    public SavedLogs(Path directory, Views views, NodeLogs agents) {
+        this.directory = directory;
+        this.views = views;
+        this.agents = agents;
+        trim();
+    }
+
+    /// {@return whether a node's logs are saved or given up} The first call starts the copy. None
+    /// waits.
+    public boolean mayRemove(int nodeId) {
+        CompletableFuture<Void> saved = removals.get(nodeId);
+        if (saved == null) {
+            var started = CompletableFuture.runAsync(() -> save(List.of(nodeId)), THREADS);
+            removals.put(nodeId, started);
+            // If the removal is cancelled, a later one must copy again.
+            started.whenCompleteAsync(
+                    (_, _) -> removals.remove(nodeId, started),
+                    CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS));
+            return false;
+        }
+        return saved.isDone() && removals.remove(nodeId, saved);
+    }
+
+    /// Returns when the logs of these nodes are saved, or after [#TIMEOUT].
+    void save(Collection<Integer> nodeIds) {
+        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+        Map<Integer, List<Ended>> byNode = new HashMap<>();
+        nodeIds.stream()
+                .flatMap(id -> views.node(id).stream())
+                .filter(node -> node.state() != NodeState.LOST)
+                .map(NodeImage::id)
+                .forEach(id -> byNode.put(id, new ArrayList<>()));
+        views.jobs().forEach(job -> collect(job, byNode));
+        CompletableFuture<?>[] copies =
+                byNode.values().stream()
+                        .map(logs ->
+                                CompletableFuture.runAsync(() -> save(logs, untilNanos), THREADS))
+                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(copies)
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .exceptionally(failed -> {
+                    LOG.warn("the logs of a node that leaves were not all saved", failed);
+                    return null;
+                })
+                .join();
+    }
+
+    private void collect(JobImage job, Map<Integer, List<Ended>> byNode) {
+        long oldest = System.currentTimeMillis() - KEEP.toMillis();
+        for (var attempt : job.attempts()) {
+            for (var one : attempt.workers()) {
+                int nodeId = one.allocation().nodeId();
+                List<Ended> logs = byNode.get(nodeId);
+                long at = Math.max(Math.max(one.exitedAt(), one.leftAt()), attempt.endedAt());
+                if (logs != null && !one.holding() && at > oldest) {
+                    var worker = new Worker(job.id(), attempt.epoch(), one.allocation().rank());
+                    logs.add(new Ended(nodeId, worker, at, file(job, nodeId, worker)));
+                }
+            }
+        }
+    }
+
+    /// The name has the job's time, because a restored cluster gives numbers out again.
+    private Path file(JobImage job, int nodeId, Worker worker) {
+        return directory.resolve(
+                "%d-%d-%d-%d-%d"
+                        .formatted(
+                                job.id(),
+                                worker.epoch(),
+                                worker.rank(),
+                                nodeId,
+                                job.submittedAt()));
+    }
+
+    private void save(List<Ended> logs, long untilNanos) {
+        logs.sort(Comparator.comparingLong(Ended::at).reversed());
+        copying.acquireUninterruptibly();
+        try {
+            for (Ended log : logs) {
+                if (System.nanoTime() - untilNanos > 0) {
+                    return;
+                }
+                try {
+                    if (!Files.exists(log.file())) {
+                        copy(log);
+                    }
+                } catch (IOException | ExecutionException failed) {
+                    LOG.warn(
+                            "a log of job {} was not saved: {}", log.worker().jobId(), "" + failed);
+                }
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        } finally {
+            copying.release();
+        }
+    }
+
+    private void copy(Ended log) throws IOException, ExecutionException, InterruptedException {
+        Worker of = log.worker();
+        LogPiece head =
+                agents.piece(log.nodeId(), of.jobId(), of.epoch(), of.rank(), -MAX_LOG_BYTES, 1)
+                        .get();
+        if (!head.known()) {
+            return;
+        }
+        Files.createDirectories(
+                directory,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Path part = Files.createTempFile(directory, "part", "");
+        try {
+            try (var out =
+                    new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(part)))) {
+                out.writeLong(head.size());
+                copyLines(log, head, out);
+            }
+            long bytes = Files.size(part);
+            Files.move(part, log.file(), StandardCopyOption.ATOMIC_MOVE);
+            Files.setLastModifiedTime(log.file(), FileTime.fromMillis(log.at()));
+            added(bytes);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    private void copyLines(Ended log, LogPiece head, DataOutputStream out)
+            throws IOException, ExecutionException, InterruptedException {
+        long offset = head.offset();
+        while (offset < head.size()) {
+            var question =
+                    new Question(
+                            log.nodeId(),
+                            log.worker(),
+                            offset,
+                            0,
+                            "",
+                            0,
+                            PAGE_BYTES,
+                            false,
+                            false,
+                            true);
+            WorkerLines page = agents.lines(question).get();
+            if (!page.known() || page.nextOffset() <= offset || out.size() > 4 * MAX_LOG_BYTES) {
+                throw new IOException("its node stopped sending it; " + page.problem());
+            }
+            for (Line block : page.lines()) {
+                // A log that is cut begins with a whole line.
+                boolean cut = block.offset() > 0 && block.offset() == head.offset();
+                for (Line line : cut ? block.split().stream().skip(1).toList() : List.of(block)) {
+                    SavedLog.write(out, line);
+                }
+            }
+            offset = page.nextOffset();
+        }
+    }
+
+    private synchronized void added(long bytes) {
+        usedBytes += bytes + DISK_BLOCK_BYTES;
+        if (usedBytes > limit()) {
+            trim();
+        }
+    }
+
+    /// The journal needs the same disk.
+    private long limit() {
+        return Math.min(MAX_TOTAL_BYTES, (usedBytes + directory.toFile().getUsableSpace()) / 10);
+    }
+
+    /// Deletes the copies that have become too old. It looks once an hour.
+    void expire() {
+        if (usedBytes > 0 && System.currentTimeMillis() - trimmedAt > TimeUnit.HOURS.toMillis(1)) {
+            trim();
+        }
+    }
+
+    private synchronized void trim() {
+        trimmedAt = System.currentTimeMillis();
+        List<Stored> oldestFirst =
+                Stream.ofNullable(directory.toFile().listFiles())
+                        .flatMap(Stream::of)
+                        .map(one ->
+                                new Stored(
+                                        one, one.lastModified(), one.length() + DISK_BLOCK_BYTES))
+                        .sorted(Comparator.comparingLong(Stored::at))
+                        .toList();
+        usedBytes = oldestFirst.stream().mapToLong(Stored::bytes).sum();
+        // Below the limit, so that not every copy lists the directory.
+        long wanted = usedBytes > limit() ? limit() / 10 * 9 : usedBytes;
+        for (Stored one : oldestFirst) {
+            if ((usedBytes > wanted || trimmedAt - one.at() > KEEP.toMillis())
+                    && one.file().delete()) {
+                usedBytes -= one.bytes();
+            }
+        }
+    }
+
+    /// {@return the node's answer, or the copy's}
+    public CompletableFuture<LogPiece> piece(
+            Supplier<CompletableFuture<LogPiece>> node,
+            int nodeId,
+            Worker worker,
+            long offset,
+            int maxBytes) {
+        return orSaved(node, LogPiece::known, nodeId, worker, log -> log.piece(offset, maxBytes));
+    }
+
+    /// {@return the node's answer, or the copy's}
+    public CompletableFuture<WorkerLines> lines(
+            Supplier<CompletableFuture<WorkerLines>> node, Question asked) {
+        return orSaved(
+                node, WorkerLines::known, asked.nodeId(), asked.worker(), log -> log.lines(asked));
+    }
+
+    private <T> CompletableFuture<T> orSaved(
+            Supplier<CompletableFuture<T>> node,
+            Predicate<T> known,
+            int nodeId,
+            Worker worker,
+            Read<T> read) {
+        Optional<Path> file =
+                usedBytes == 0
+                        ? Optional.empty()
+                        : views.anyJob(worker.jobId())
+                                .map(job -> file(job, nodeId, worker))
+                                .filter(Files::exists);
+        if (file.isEmpty()) {
+            return node.get();
+        }
+        // A request on the closing stream of a node that has left would only time out.
+        if (views.node(nodeId).filter(one -> one.state() == NodeState.UP).isEmpty()) {
+            return read(file.get(), read);
+        }
+        CompletableFuture<T> live = node.get();
+        return live.handle((answer, failed) -> failed == null && known.test(answer))
+                .thenCompose(answered -> answered ? live : read(file.get(), read));
+    }
+
+    private static <T> CompletableFuture<T> read(Path file, Read<T> read) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (var log = new SavedLog(file)) {
+                        return read.from(log);
+                    } catch (IOException unreadable) {
+                        LOG.warn("{} cannot be read: {}", file, unreadable.toString());
+                        throw new UncheckedIOException(unreadable);
+                    }
+                },
+                THREADS);
+    }
+}
