@@ -38,13 +38,25 @@ golden_tests() {
   grep -rlE --include='*Test.java' --include='*IT.java' 'class Golden|GoldenFile' -- */src/test | sort
 }
 
+# Lets the commit choose the first check of a list, so that a deadline does not always leave out the same: rotate LIST
+rotate() {
+  local -n list=$1
+  local first
+  ((${#list[@]})) || return 0
+  first=$((16#$(git rev-parse HEAD 2>/dev/null | sha256sum | cut -c 1-7) % ${#list[@]}))
+  list=("${list[@]:first}" "${list[@]:0:first}")
+}
+
 # Runs one check for each core. While some wait for servers, one more computes in the time that they leave.
 run_checks() {
   local -A lane=()
-  local busy=0 live=0 cores
+  local busy=0 live=0 cores left_out=()
   cores=$(nproc)
+  if ((deadline)); then rotate waiting && rotate computing; fi
   while queued_steps=$((${#waiting[@]} + ${#computing[@]})) && ((queued_steps + live + busy)); do
-    if ((${#waiting[@]} && live < cores)); then
+    if ((queued_steps)) && past_deadline; then
+      left_out+=("${waiting[@]}" "${computing[@]}") waiting=() computing=()
+    elif ((${#waiting[@]} && live < cores)); then
       start_check "${waiting[0]}" 0
       lane[${waiting[0]}]=live live=$((live + 1)) waiting=("${waiting[@]:1}")
     elif ((${#computing[@]} && busy < cores && live + busy <= cores)); then
@@ -52,10 +64,11 @@ run_checks() {
       lane[${computing[0]}]=busy busy=$((busy + 1)) computing=("${computing[@]:1}")
     else
       await_step
-      report_step
+      if stopped_without_failure; then left_out+=("$name"); else report_step; fi
       ((${lane[$name]}--))
     fi
   done
+  ((${#left_out[@]} == 0)) || skipped+=("for lack of time (./verify --$mode runs them): ${left_out[*]}")
 }
 
 # Prints the modules that have tests for this mode, the slowest first.

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # ./verify sets log and install.
+# shellcheck shell=bash disable=SC2154 # ./verify sets log, install and deadline.
 # Runs the steps of ./verify, several at a time, and sums up their output. A step may print lines `skipped: REASON`,
 # `failure: TEXT` and `total: PASSED FAILED SKIPPED`, and exits with 77 when it left out everything.
 
@@ -10,6 +10,8 @@ progress_seconds=30
 declare -A step_name=() step_began=()
 # By name: the command that repeats a step.
 declare -A repeat=()
+# By name, for each step that the deadline stopped: how many lines of failures it had printed until then.
+declare -A failures_at_stop=()
 outputs=${log%.log}
 
 output_of() { echo "$outputs/${1//[^[:alnum:].-]/_}.log"; }
@@ -31,7 +33,22 @@ print_progress() {
   echo "running $running${queued_steps:+; $queued_steps more to start}"
 }
 
-# Waits until a step ends, and sets $name, $code and $seconds.
+past_deadline() { ((deadline && SECONDS >= deadline)); }
+
+# The failures are counted first, because tests also fail when their servers are stopped.
+stop_for_deadline() {
+  local pid step
+  for pid in "${!step_name[@]}"; do
+    step=${step_name[$pid]}
+    [[ -z ${failures_at_stop[$step]:-} ]] || continue
+    failures_at_stop[$step]=$(grep -ac '^failure: ' "$(output_of "$step")")
+    kill "$pid" 2>/dev/null || unset "failures_at_stop[$step]"
+  done
+}
+
+stopped_without_failure() { [[ ${failures_at_stop[$name]:-} = 0 ]]; }
+
+# Waits until a step ends, and sets $name, $code and $seconds. The deadline stops all steps.
 await_step() {
   local pid printed_at=$SECONDS
   while :; do
@@ -43,6 +60,7 @@ await_step() {
       { printf '\n== %s\n' "$name" && cat "$(output_of "$name")"; } >>"$log"
       return
     done
+    if past_deadline; then stop_for_deadline; fi
     if ((SECONDS - printed_at >= progress_seconds)); then
       print_progress
       printed_at=$SECONDS
@@ -72,8 +90,9 @@ report_step() {
   [[ $result != FAILED ]] || explain "$output" | head -n 25 | cut -c 1-200 | sed 's/^/  | /'
 }
 
-# Runs one step, while no other runs: step NAME COMMAND...
+# Runs one step to its end, while no other runs: step NAME COMMAND...
 step() {
+  local deadline=0
   start "$1" 3h "${@:2}"
   await_step
   report_step

@@ -89,7 +89,6 @@ estimate() {
 start_piece() {
   local words limit=$((piece_seconds[$1] * 4 + 600))
   read -r -a words <<<"${piece_arguments[$1]}"
-  if ((deadline && deadline - SECONDS < limit)); then limit=$((deadline - SECONDS)); fi
   repeat[$1]="./verify --system $1"
   start "$1" "$limit" "tests/system/${1%%:*}.sh" "${words[@]}"
   free_lanes=$((free_lanes - piece_lanes[$1]))
@@ -100,7 +99,7 @@ finish_piece() {
   await_step
   free_lanes=$((free_lanes + piece_lanes[$name]))
   # One that hangs comes early in the next run, and fails there at its own timeout.
-  if timed_out && ((deadline && SECONDS >= deadline)); then
+  if stopped_without_failure; then
     left_out+=("$name")
     return
   fi

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,7 +105,8 @@ class ChecksTest {
 
         assertThat(calls.subList(0, CHEAP.size())).containsExactlyInAnyOrderElementsOf(CHEAP);
         assertThat(calls.subList(CHEAP.size(), calls.size()))
-                .endsWith("budget.sh", "suite.sh")
+                .containsSubsequence("junit dist --quick", "budget.sh", "junit dist --remainder")
+                .endsWith("suite.sh")
                 .containsExactlyInAnyOrder(
                         "junit dist --quick",
                         "junit model --quick",
@@ -149,6 +152,63 @@ class ChecksTest {
                 .containsExactlyInAnyOrderElementsOf(CHEAP.subList(0, 9));
         assertThat(result.output()).endsWith("  repeat: .ci/build\nsteps: 9 passed, 1 failed\n");
         assertThat(result.code()).isOne();
+    }
+
+    @Test
+    void aDeadlineStopsTheRemainderAndNamesWhatItLeftOut() throws Exception {
+        for (String program : List.of(".ci/junit", ".ci/lint", "docs/check/page", "bin/python3")) {
+            checkout.script(program, "trap 'echo failure: stopped' TERM; sleep 3000; exit 1");
+        }
+
+        Checkout.Result result = run("./verify --remainder --within 3");
+
+        assertThat(result.output().split("for lack of time.*: ")[1].lines().findFirst().get())
+                .contains("dist", "rules", "docs/tutorial.md", "lint:errorprone", "slurm-calls");
+        assertThat(result.code()).isZero();
+    }
+
+    @Test
+    void aFailureBeforeTheDeadlineCountsAlthoughItsStepWasStopped() throws Exception {
+        checkout.script("fails", "echo 'failure: wrong sum'; sleep 3000");
+        String script =
+                """
+                log=all.log deadline=0 && mkdir all && . .ci/steps.sh
+                start one 1h ./fails
+                until [[ -s all/one.log ]]; do sleep 0.1; done
+                SECONDS=1 deadline=1
+                await_step
+                stopped_without_failure || report_step
+                """;
+
+        assertThat(checkout.run(script).output()).contains("FAILED  one", "| wrong sum");
+    }
+
+    @Test
+    void underADeadlineEachCommitCanBeginWithAnotherCheck() throws Exception {
+        checkout.script("bin/nproc", "echo 1");
+        checkout.script("bin/git", "echo \"$COMMIT\"");
+        checkout.script(".ci/lint", "");
+        Set<String> first = new HashSet<>();
+
+        for (String commit : List.of("a", "b", "c", "d")) {
+            checkout.run("rm -f calls");
+            callsOf("COMMIT=" + commit + " ./verify --remainder --within 600").stream()
+                    .filter(call -> !call.startsWith("junit rules"))
+                    .findFirst()
+                    .ifPresent(first::add);
+        }
+
+        assertThat(first).hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void aSlowMachineLeavesOutTheSuitesAndThenTheRemainder() throws Exception {
+        assertThat(callsOf("SECONDS=3600; . .ci/run"))
+                .contains("junit dist --remainder")
+                .doesNotContain("suite.sh");
+        checkout.run("rm calls");
+
+        assertThat(callsOf("SECONDS=4200; . .ci/run")).endsWith("budget.sh");
     }
 
     @Test
