@@ -25,6 +25,7 @@ import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.LocalTokens;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.history.HistoryPeers;
+import io.stoker.server.api.log.SavedLogPeers;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -32,6 +33,7 @@ import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.notify.Notifier;
 import io.stoker.server.pool.PoolRunner;
+import io.stoker.server.pool.SavedLogFiles;
 import io.stoker.server.pool.SavedLogs;
 import io.stoker.server.result.ResultKeeper;
 import io.stoker.server.result.store.ObjectStore;
@@ -106,7 +108,9 @@ public final class ClusterProcess implements AutoCloseable {
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
 
         Optional<Extender> extender = kubernetes(settings);
-        parts.keep(poolRunner(controller, plan));
+        var savedLogs = new SavedLogFiles(plan.data().resolve("saved-logs"));
+        parts.keep(poolRunner(controller, savedLogs));
+        Route fromPeers = parts.keep(SavedLogPeers.start(savedLogs, shell, others)).route();
         NotifyRules notify =
                 new NotifyRules(
                         Stream.of(settings.text(Setting.NOTIFY_HOSTS).split(","))
@@ -175,7 +179,8 @@ public final class ClusterProcess implements AutoCloseable {
                                 metrics,
                                 new SimulatedWhatIf(),
                                 Optional.of(uploads.store()),
-                                extenderRoutes));
+                                Stream.concat(Stream.of(fromPeers), extenderRoutes.stream())
+                                        .toList()));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         if (!open) {
             parts.keep(note.write(http, AdminToken.file(plan.data())));
@@ -229,11 +234,9 @@ public final class ClusterProcess implements AutoCloseable {
         parts.keep(notifier);
     }
 
-    private static PoolRunner poolRunner(ControllerProcess controller, ClusterPlan plan) {
+    private static PoolRunner poolRunner(ControllerProcess controller, SavedLogFiles files) {
         LiveShell shell = controller.shell();
-        var logs =
-                new SavedLogs(
-                        plan.data().resolve("saved-logs"), shell.views(), controller.endpoint());
+        var logs = new SavedLogs(files, shell.views(), controller.endpoint());
         shell.saveLogsWith(logs);
         return PoolRunner.start(shell, () -> shell.term() != 0, logs);
     }

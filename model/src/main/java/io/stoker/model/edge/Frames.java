@@ -3,8 +3,11 @@ package io.stoker.model.edge;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -151,6 +154,15 @@ public final class Frames implements AutoCloseable {
         for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
             write(type, buffer, count);
             sent.run();
+        }
+    }
+
+    /// Writes the frames before the next `END` into a file.
+    public void receive(Path file) throws IOException {
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (Frame frame = read(); frame.type() != Type.END; frame = read()) {
+                out.write(frame.bytes());
+            }
         }
     }
 

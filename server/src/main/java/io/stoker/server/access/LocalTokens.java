@@ -32,8 +32,16 @@ public final class LocalTokens {
                 .orElse("");
     }
 
-    public static boolean isController(Identity who) {
+    static boolean isController(Identity who) {
         return who.user().equals(CONTROLLER) && who.tokenId().isEmpty() && who.jobId() == 0;
+    }
+
+    /// @param action completes "only controllers and administrators of the cluster may"
+    public static void requireController(Identity who, String action) {
+        if (!isController(who) && !who.unlimited()) {
+            throw new NotAllowedException(
+                    "only controllers and administrators of the cluster may " + action);
+        }
     }
 
     /// {@return a submitter's token}

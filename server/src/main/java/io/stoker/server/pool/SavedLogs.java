@@ -12,14 +12,10 @@ import io.stoker.server.port.WorkerLines.Worker;
 import io.stoker.server.view.Views;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,44 +32,35 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Copies the logs of a node that leaves to this controller's disk, and answers from the copies
-/// when the node cannot. A file's time is its worker's end. Safe for any thread.
+/// when the node cannot. Safe for any thread.
 public final class SavedLogs {
     private static final Logger LOG = LoggerFactory.getLogger(SavedLogs.class);
     private static final Executor THREADS = Thread::startVirtualThread;
     private static final long MAX_LOG_BYTES = 16 << 20;
-    private static final long MAX_TOTAL_BYTES = 4L << 30;
     private static final int PAGE_BYTES = 1 << 20;
-    private static final int DISK_BLOCK_BYTES = 4096;
     private static final int MAX_NODES_AT_ONCE = 16;
-    private static final Duration KEEP = Duration.ofDays(14);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final Path directory;
+    private final SavedLogFiles files;
     private final Views views;
     private final NodeLogs agents;
     private final Semaphore copying = new Semaphore(MAX_NODES_AT_ONCE);
     private final Map<Integer, CompletableFuture<Void>> removals = new ConcurrentHashMap<>();
-    private volatile long usedBytes;
-    private volatile long trimmedAt;
 
-    private record Ended(int nodeId, Worker worker, long at, Path file) {}
-
-    private record Stored(File file, long at, long bytes) {}
+    private record Ended(int nodeId, Worker worker, long at, String name) {}
 
     private interface Read<T> {
         T from(SavedLog log) throws IOException;
     }
 
-    public SavedLogs(Path directory, Views views, NodeLogs agents) {
-        this.directory = directory;
+    public SavedLogs(SavedLogFiles files, Views views, NodeLogs agents) {
+        this.files = files;
         this.views = views;
         this.agents = agents;
-        trim();
     }
 
     /// {@return whether a node's logs are saved or given up} The first call starts the copy. None
@@ -117,7 +104,7 @@ public final class SavedLogs {
     }
 
     private void collect(JobImage job, Map<Integer, List<Ended>> byNode) {
-        long oldest = System.currentTimeMillis() - KEEP.toMillis();
+        long oldest = System.currentTimeMillis() - SavedLogFiles.KEEP.toMillis();
         for (var attempt : job.attempts()) {
             for (var one : attempt.workers()) {
                 int nodeId = one.allocation().nodeId();
@@ -125,22 +112,16 @@ public final class SavedLogs {
                 long at = Math.max(Math.max(one.exitedAt(), one.leftAt()), attempt.endedAt());
                 if (logs != null && !one.holding() && at > oldest) {
                     var worker = new Worker(job.id(), attempt.epoch(), one.allocation().rank());
-                    logs.add(new Ended(nodeId, worker, at, file(job, nodeId, worker)));
+                    logs.add(new Ended(nodeId, worker, at, name(job, nodeId, worker)));
                 }
             }
         }
     }
 
     /// The name has the job's time, because a restored cluster gives numbers out again.
-    private Path file(JobImage job, int nodeId, Worker worker) {
-        return directory.resolve(
-                "%d-%d-%d-%d-%d"
-                        .formatted(
-                                job.id(),
-                                worker.epoch(),
-                                worker.rank(),
-                                nodeId,
-                                job.submittedAt()));
+    private static String name(JobImage job, int nodeId, Worker worker) {
+        return "%d-%d-%d-%d-%d"
+                .formatted(job.id(), worker.epoch(), worker.rank(), nodeId, job.submittedAt());
     }
 
     private void save(List<Ended> logs, long untilNanos) {
@@ -152,7 +133,7 @@ public final class SavedLogs {
                     return;
                 }
                 try {
-                    if (!Files.exists(log.file())) {
+                    if (!Files.exists(files.file(log.name()))) {
                         copy(log);
                     }
                 } catch (IOException | ExecutionException failed) {
@@ -175,23 +156,19 @@ public final class SavedLogs {
         if (!head.known()) {
             return;
         }
-        Files.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path part = Files.createTempFile(directory, "part", "");
-        try {
-            try (var out =
-                    new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(part)))) {
-                out.writeLong(head.size());
-                copyLines(log, head, out);
-            }
-            long bytes = Files.size(part);
-            Files.move(part, log.file(), StandardCopyOption.ATOMIC_MOVE);
-            Files.setLastModifiedTime(log.file(), FileTime.fromMillis(log.at()));
-            added(bytes);
-        } finally {
-            Files.deleteIfExists(part);
-        }
+        files.add(
+                log.name(),
+                log.at(),
+                part -> {
+                    try (var out =
+                            new DataOutputStream(
+                                    new BufferedOutputStream(Files.newOutputStream(part)))) {
+                        out.writeLong(head.size());
+                        copyLines(log, head, out);
+                    } catch (ExecutionException unanswered) {
+                        throw new IOException(unanswered.getCause());
+                    }
+                });
     }
 
     private void copyLines(Ended log, LogPiece head, DataOutputStream out)
@@ -225,44 +202,8 @@ public final class SavedLogs {
         }
     }
 
-    private synchronized void added(long bytes) {
-        usedBytes += bytes + DISK_BLOCK_BYTES;
-        if (usedBytes > limit()) {
-            trim();
-        }
-    }
-
-    /// The journal needs the same disk.
-    private long limit() {
-        return Math.min(MAX_TOTAL_BYTES, (usedBytes + directory.toFile().getUsableSpace()) / 10);
-    }
-
-    /// Deletes the copies that have become too old. It looks once an hour.
     void expire() {
-        if (usedBytes > 0 && System.currentTimeMillis() - trimmedAt > TimeUnit.HOURS.toMillis(1)) {
-            trim();
-        }
-    }
-
-    private synchronized void trim() {
-        trimmedAt = System.currentTimeMillis();
-        List<Stored> oldestFirst =
-                Stream.ofNullable(directory.toFile().listFiles())
-                        .flatMap(Stream::of)
-                        .map(one ->
-                                new Stored(
-                                        one, one.lastModified(), one.length() + DISK_BLOCK_BYTES))
-                        .sorted(Comparator.comparingLong(Stored::at))
-                        .toList();
-        usedBytes = oldestFirst.stream().mapToLong(Stored::bytes).sum();
-        // Below the limit, so that not every copy lists the directory.
-        long wanted = usedBytes > limit() ? limit() / 10 * 9 : usedBytes;
-        for (Stored one : oldestFirst) {
-            if ((usedBytes > wanted || trimmedAt - one.at() > KEEP.toMillis())
-                    && one.file().delete()) {
-                usedBytes -= one.bytes();
-            }
-        }
+        files.expire();
     }
 
     /// {@return the node's answer, or the copy's}
@@ -289,10 +230,10 @@ public final class SavedLogs {
             Worker worker,
             Read<T> read) {
         Optional<Path> file =
-                usedBytes == 0
+                files.isEmpty()
                         ? Optional.empty()
                         : views.anyJob(worker.jobId())
-                                .map(job -> file(job, nodeId, worker))
+                                .map(job -> files.file(name(job, nodeId, worker)))
                                 .filter(Files::exists);
         if (file.isEmpty()) {
             return node.get();

@@ -192,16 +192,7 @@ final class CurveFile {
         try (Frames frames = Frames.over(others.tunnel(PATH, token, leader.get()))) {
             frames.closeAfter(MAX_COPY);
             if (frames.read().type() == Frames.Type.READY) {
-                AtomicFile.secret(file)
-                        .write(next -> {
-                            try (OutputStream out = Files.newOutputStream(next)) {
-                                for (var frame = frames.read();
-                                        frame.type() != Frames.Type.END;
-                                        frame = frames.read()) {
-                                    out.write(frame.bytes());
-                                }
-                            }
-                        });
+                AtomicFile.secret(file).write(frames::receive);
             }
         }
     }

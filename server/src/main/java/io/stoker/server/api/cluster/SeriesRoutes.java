@@ -7,7 +7,6 @@ import io.stoker.api.cluster.ClusterSeries;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.model.access.AccessRole;
 import io.stoker.server.access.LocalTokens;
-import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.tunnel.TunnelRoutes;
 import io.stoker.server.http.Problem;
@@ -87,10 +86,7 @@ public final class SeriesRoutes implements ResourceApi, AutoCloseable {
 
     private Reply curves(Request request) {
         TunnelRoutes.requireUpgrade(request);
-        if (!LocalTokens.isController(request.caller()) && !request.caller().unlimited()) {
-            throw new NotAllowedException(
-                    "only controllers and administrators of the cluster may read all curves");
-        }
+        LocalTokens.requireController(request.caller(), "read all curves");
         return new Reply.Served(
                 other -> file.ifPresentOrElse(one -> one.send(other), other::close));
     }

@@ -5,7 +5,6 @@ import io.stoker.model.edge.Frames;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.access.LocalTokens;
-import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.api.tunnel.TunnelRoutes;
 import io.stoker.server.history.Gap;
 import io.stoker.server.history.HistoryCopy;
@@ -22,7 +21,6 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -76,26 +74,14 @@ public record HistoryPeers(Controller controller, OtherControllers others)
             if (frames.read().type() != Frames.Type.READY) {
                 return false;
             }
-            AtomicFile.secret(file)
-                    .write(next -> {
-                        try (OutputStream out = Files.newOutputStream(next)) {
-                            for (var frame = frames.read();
-                                    frame.type() != Frames.Type.END;
-                                    frame = frames.read()) {
-                                out.write(frame.bytes());
-                            }
-                        }
-                    });
+            AtomicFile.secret(file).write(frames::receive);
             return true;
         }
     }
 
     static Reply send(Request request, HistoryReader history) {
         TunnelRoutes.requireUpgrade(request);
-        if (!LocalTokens.isController(request.caller()) && !request.caller().unlimited()) {
-            throw new NotAllowedException(
-                    "only controllers and administrators of the cluster may copy the history");
-        }
+        LocalTokens.requireController(request.caller(), "copy the history");
         List<Gap> gaps = gaps(request.query().value("gaps").orElse(""));
         String index = request.query().value("index").orElse("0");
         if (!index.matches("\\d{1,18}")) {

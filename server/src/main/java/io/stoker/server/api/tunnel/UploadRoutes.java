@@ -8,7 +8,6 @@ import io.stoker.protocol.files.UploadStore;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.access.Guests;
 import io.stoker.server.access.LocalTokens;
-import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Callers;
 import io.stoker.server.http.Problem;
@@ -88,10 +87,7 @@ public final class UploadRoutes implements ResourceApi {
 
     private Reply send(Request request) {
         TunnelRoutes.requireUpgrade(request);
-        if (!LocalTokens.isController(request.caller()) && !request.caller().unlimited()) {
-            throw new NotAllowedException(
-                    "only controllers and administrators of the cluster may read uploads");
-        }
+        LocalTokens.requireController(request.caller(), "read uploads");
         var key =
                 new UploadStore.Key(
                         request.query().value("user").orElse(""), request.pathValue("id"));
