@@ -29,7 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Looks into running workers, and starts commands with their user, limits, environment and
 /// container. Safe for any thread.
@@ -264,17 +264,18 @@ public final class WorkerAccess {
         }
     }
 
-    private static Optional<ProcessStat> childOf(long pid, List<ProcessStat> all) {
-        return all.stream()
-                .filter(one -> one.parent() == pid)
-                .min(Comparator.comparingLong(ProcessStat::startTicks));
+    private static Stream<ProcessStat> children(long pid, List<ProcessStat> all) {
+        return all.stream().filter(one -> one.parent() == pid);
     }
 
-    /// The shim's child makes the namespaces, and its child is the engine.
+    /// One child of the shim makes the namespaces, and its child is the engine. The shim's other
+    /// children copy the log.
     private static long enginePid(LiveWorker worker) throws IOException {
         List<ProcessStat> all = ProcessStat.all();
-        return childOf(worker.shim().pid(), all)
-                .flatMap(one -> childOf(one.pid(), all))
+        return children(worker.shim().pid(), all)
+                .filter(one -> ProcessStat.name(one.pid()).equals("unshare"))
+                .flatMap(one -> children(one.pid(), all))
+                .min(ProcessStat.PARENTS_FIRST)
                 .orElseThrow(() -> new IOException("its container is not running yet; try again"))
                 .pid();
     }

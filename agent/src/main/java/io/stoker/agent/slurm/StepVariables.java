@@ -158,8 +158,10 @@ final class StepVariables {
         if (areRanks(part, all)) {
             all.putIfAbsent("LOCAL_WORLD_SIZE", Integer.toString(part.getTasksCount()));
         }
-        // A script that has set either of them means the task to use both.
+        // A script that has set either of them means the task to use both. The ranks that a lone
+        // `mpirun` or its daemon starts need them too.
         if (isLone(all)
+                && !part.getStartsRanks()
                 && MEETING.stream()
                         .allMatch(name -> Objects.equals(all.get(name), own.get(name)))) {
             MEETING.forEach(all::remove);
