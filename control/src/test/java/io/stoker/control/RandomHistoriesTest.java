@@ -12,6 +12,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.JobState;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.command.Command;
+import io.stoker.model.command.RecoveryCommand;
 import io.stoker.model.event.Event;
 import io.stoker.model.generator.Draws;
 import io.stoker.model.image.JobImage;
@@ -58,6 +59,17 @@ class RandomHistoriesTest {
 
         assertThat(second.state().digest()).isEqualTo(theatre.state().digest());
         assertThat(Invariants.check(second.state())).isEmpty();
+    }
+
+    /// In this life, a node fails under a gang whose other workers then do not stop.
+    @Test
+    void aGangWithAnOverdueStopIsNotRecoveredAgainAndAgain() {
+        Theatre theatre = RandomLife.live(482_098_337, STEPS);
+
+        assertThat(theatre.journal)
+                .filteredOn(command -> command instanceof RecoveryCommand.RecoverJob)
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
     }
 
     /// Invariant I8: whoever is stopped is stopped in the same step as a place is kept for the one

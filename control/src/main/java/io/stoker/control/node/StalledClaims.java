@@ -50,16 +50,25 @@ public final class StalledClaims {
 
     /// {@return why to drop a claim; empty also for a place that its job has not claimed}
     public static Optional<String> reason(long now, ClusterState state, GangPlacement gang) {
-        if (!state.has(ClusterFeature.STUCK_WORKERS)
-                || !(state.jobs().get(gang.jobId()) instanceof Job job)
+        if (!(state.jobs().get(gang.jobId()) instanceof Job job)
                 || !job.claimed()
-                || job.spec().realm() != Realm.REAL
                 || !state.scheduling()
                         .claims()
                         .of(job.id())
                         .orElseThrow()
                         .workers()
                         .equals(gang.workers())) {
+            return Optional.empty();
+        }
+        return reasonIfClaimed(now, state, gang);
+    }
+
+    /// {@return why a claim of this place would be dropped}
+    public static Optional<String> reasonIfClaimed(
+            long now, ClusterState state, GangPlacement gang) {
+        if (!state.has(ClusterFeature.STUCK_WORKERS)
+                || !(state.jobs().get(gang.jobId()) instanceof Job job)
+                || job.spec().realm() != Realm.REAL) {
             return Optional.empty();
         }
         if (!job.attempts().isEmpty()

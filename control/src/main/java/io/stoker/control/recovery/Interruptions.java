@@ -1,5 +1,6 @@
 package io.stoker.control.recovery;
 
+import io.stoker.control.node.StalledClaims;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
@@ -9,6 +10,7 @@ import io.stoker.model.capacity.Allocation;
 import io.stoker.model.command.RecoveryCommand.RecoverJob;
 import io.stoker.model.event.Event;
 import io.stoker.model.health.NodeFaults;
+import io.stoker.model.plan.GangPlacement;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.recovery.Interrupted;
 import io.stoker.scheduler.recovery.Reassignment;
@@ -73,6 +75,7 @@ public final class Interruptions {
     public List<RecoverJob> recover(long now, ClusterState state) {
         return choose(now, state).stream()
                 .filter(one -> state.policy().recovers() || !one.workers().isEmpty())
+                .filter(one -> !stalls(Math.max(now, state.lastAt()), state, one))
                 .map(one ->
                         new RecoverJob(
                                 now,
@@ -84,6 +87,14 @@ public final class Interruptions {
                                 one.recovery(),
                                 one.workers()))
                 .toList();
+    }
+
+    /// Such a claim would be dropped and chosen again without end. Its job waits in the queue.
+    private static boolean stalls(long now, ClusterState state, Reassignment.Choice choice) {
+        return !choice.workers().isEmpty()
+                && StalledClaims.reasonIfClaimed(
+                                now, state, new GangPlacement(choice.jobId(), choice.workers()))
+                        .isPresent();
     }
 
     private static @Nullable Job interrupted(ClusterState state, long jobId) {
