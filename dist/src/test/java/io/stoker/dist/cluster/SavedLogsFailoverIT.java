@@ -48,7 +48,7 @@ class SavedLogsFailoverIT {
         }
         String admin = Files.readString(folder.resolve("c0/token")).strip();
         Shell first = controllers.getFirst().shell().set("STOKER_TOKEN", admin);
-        String stranger = first.run("token", "create", "eve", "--role", "submitter").out().strip();
+        String otherUser = first.run("token", "create", "eve", "--role", "submitter").out().strip();
         controllers.getLast().kill();
         String job = runAndRemoveItsNode(first);
 
@@ -67,10 +67,10 @@ class SavedLogsFailoverIT {
         Shell second = next.shell().set("STOKER_TOKEN", admin);
         TestWaits.await().until(() -> second.run("queue", "create", "later").code() == 0);
         assertThat(second.run("logs", job).out()).endsWith("\n99999\n100000\n").startsWith("1\n");
-        Shell.Ran refused = next.shell().set("STOKER_TOKEN", stranger).run("logs", job);
+        Shell.Ran refused = next.shell().set("STOKER_TOKEN", otherUser).run("logs", job);
         assertThat(refused.out()).isEmpty();
         assertThat(refused.code()).isNotZero();
-        assertThat(offerLogs(next, stranger)).contains(" 403");
+        assertThat(offerLogs(next, otherUser)).contains(" 403");
     }
 
     private String runAndRemoveItsNode(Shell shell) {
