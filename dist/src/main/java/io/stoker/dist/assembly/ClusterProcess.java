@@ -110,7 +110,7 @@ public final class ClusterProcess implements AutoCloseable {
         Optional<Extender> extender = kubernetes(settings);
         var savedLogs = new SavedLogFiles(plan.data().resolve("saved-logs"));
         parts.keep(poolRunner(controller, savedLogs));
-        Route fromPeers = parts.keep(SavedLogPeers.start(savedLogs, shell, others)).route();
+        parts.keep(SavedLogPeers.start(savedLogs, shell, others));
         NotifyRules notify =
                 new NotifyRules(
                         Stream.of(settings.text(Setting.NOTIFY_HOSTS).split(","))
@@ -179,7 +179,9 @@ public final class ClusterProcess implements AutoCloseable {
                                 metrics,
                                 new SimulatedWhatIf(),
                                 Optional.of(uploads.store()),
-                                Stream.concat(Stream.of(fromPeers), extenderRoutes.stream())
+                                Stream.concat(
+                                                Stream.of(SavedLogPeers.route(savedLogs)),
+                                                extenderRoutes.stream())
                                         .toList()));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         if (!open) {

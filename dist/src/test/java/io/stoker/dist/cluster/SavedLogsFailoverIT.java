@@ -10,6 +10,7 @@ import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.model.edge.Frames;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The log of a removed node among three controllers as processes.
+/// The logs of a removed node among several controllers.
 @Timeout(480)
 @Tag("system")
 class SavedLogsFailoverIT {
@@ -71,6 +72,30 @@ class SavedLogsFailoverIT {
         assertThat(refused.out()).isEmpty();
         assertThat(refused.code()).isNotZero();
         assertThat(offerLogs(next, otherUser)).contains(" 403");
+    }
+
+    @Test
+    void manyLogsReachANewControllerOverTls() {
+        try (var lab = new TlsLab(folder)) {
+            lab.controller("c1");
+            lab.agent("n1", lab.token("c1"));
+            lab.run(
+                    "c1", "submit", "--array", "1-200", "--gpus", "0", "--cpus", "0.2", "--", "seq",
+                    "9");
+            lab.run("c1", "wait", "1");
+            lab.run("c1", "decommission", "n1");
+            lab.controller("c2", lab.token("c1", "--controller"));
+
+            File[] saved = lab.data("c1").resolve("saved-logs").toFile().listFiles();
+            assertThat(saved).hasSize(200);
+            Path copies = lab.data("c2").resolve("saved-logs");
+            TlsLab.await()
+                    .untilAsserted(() ->
+                            assertThat(saved)
+                                    .allSatisfy(one ->
+                                            assertThat(copies.resolve(one.getName()))
+                                                    .hasSameBinaryContentAs(one.toPath())));
+        }
     }
 
     private String runAndRemoveItsNode(Shell shell) {

@@ -161,8 +161,9 @@ public final class HttpFaces implements AutoCloseable {
                         guarded, whole.views(), kinds, metrics.http(), caller, tokens::stillLetsIn);
         StaticFiles files = new StaticFiles();
         DocsRoutes docs = new DocsRoutes(config.version(), files);
-        List<Route> all = new ArrayList<>(more);
+        List<Route> all = new ArrayList<>();
         kinds.forEach(kind -> all.addAll(kind.routes()));
+        all.addAll(more);
         List.of(stream, docs, files).forEach(part -> all.addAll(part.routes()));
         this.table = new RouteTable(all);
         docs.describe(table);

@@ -7,8 +7,11 @@ import io.stoker.model.pool.PoolSpec;
 import io.stoker.model.text.HostList;
 import io.stoker.server.port.Controller;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class PoolRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PoolRunner.class);
     private static final long POLL_MILLIS = 250;
+    private static final long MIN_SAVE_MILLIS = 60_000;
     private static final int MAX_RUNNING = 32;
 
     private final Controller controller;
@@ -64,14 +68,29 @@ public final class PoolRunner implements AutoCloseable {
         }
     }
 
+    /// The boot timeout also covers the suspend command and the node's shutdown.
+    private void saveLogs(PoolSpec pool, Pool.Call call) throws InterruptedException {
+        List<Integer> nodeIds =
+                call.nodes().stream()
+                        .flatMap(name -> controller.views().nodeByName(name).stream())
+                        .map(NodeImage::id)
+                        .toList();
+        long millis = Math.max(MIN_SAVE_MILLIS, pool.times().bootTimeoutMillis() / 2);
+        try {
+            logs.save(nodeIds).get(millis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException failed) {
+            LOG.warn(
+                    "pool {}: not all logs of {} were saved: {}",
+                    pool.name(),
+                    HostList.of(call.nodes()),
+                    "" + failed);
+        }
+    }
+
     private void run(PoolSpec pool, Pool.Call call) {
         try {
             if (!call.resume()) {
-                logs.save(
-                        call.nodes().stream()
-                                .flatMap(name -> controller.views().nodeByName(name).stream())
-                                .map(NodeImage::id)
-                                .toList());
+                saveLogs(pool, call);
             }
             // A deposed leader must not stop a node that its successor uses.
             controller.upToDate().get();

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,7 +42,7 @@ public final class SavedLogs {
     private static final long MAX_LOG_BYTES = 16 << 20;
     private static final int PAGE_BYTES = 1 << 20;
     private static final int MAX_NODES_AT_ONCE = 16;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int MAX_FAILURES_IN_A_ROW = 3;
 
     private final SavedLogFiles files;
     private final Views views;
@@ -68,7 +67,7 @@ public final class SavedLogs {
     public boolean mayRemove(int nodeId) {
         CompletableFuture<Void> saved = removals.get(nodeId);
         if (saved == null) {
-            var started = CompletableFuture.runAsync(() -> save(List.of(nodeId)), THREADS);
+            var started = CompletableFuture.runAsync(() -> save(List.of(nodeId)).join(), THREADS);
             removals.put(nodeId, started);
             // If the removal is cancelled, a later one must copy again.
             started.whenCompleteAsync(
@@ -79,9 +78,8 @@ public final class SavedLogs {
         return saved.isDone() && removals.remove(nodeId, saved);
     }
 
-    /// Returns when the logs of these nodes are saved, or after [#TIMEOUT].
-    void save(Collection<Integer> nodeIds) {
-        long untilNanos = System.nanoTime() + TIMEOUT.toNanos();
+    /// {@return a future that ends when the logs of these nodes are saved, or cannot be}
+    CompletableFuture<Void> save(Collection<Integer> nodeIds) {
         Map<Integer, List<Ended>> byNode = new HashMap<>();
         nodeIds.stream()
                 .flatMap(id -> views.node(id).stream())
@@ -89,18 +87,10 @@ public final class SavedLogs {
                 .map(NodeImage::id)
                 .forEach(id -> byNode.put(id, new ArrayList<>()));
         views.jobs().forEach(job -> collect(job, byNode));
-        CompletableFuture<?>[] copies =
+        return CompletableFuture.allOf(
                 byNode.values().stream()
-                        .map(logs ->
-                                CompletableFuture.runAsync(() -> save(logs, untilNanos), THREADS))
-                        .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(copies)
-                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .exceptionally(failed -> {
-                    LOG.warn("the logs of a node that leaves were not all saved", failed);
-                    return null;
-                })
-                .join();
+                        .map(logs -> CompletableFuture.runAsync(() -> saveNode(logs), THREADS))
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     private void collect(JobImage job, Map<Integer, List<Ended>> byNode) {
@@ -124,21 +114,25 @@ public final class SavedLogs {
                 .formatted(job.id(), worker.epoch(), worker.rank(), nodeId, job.submittedAt());
     }
 
-    private void save(List<Ended> logs, long untilNanos) {
+    private void saveNode(List<Ended> logs) {
         logs.sort(Comparator.comparingLong(Ended::at).reversed());
         copying.acquireUninterruptibly();
         try {
+            int failures = 0;
             for (Ended log : logs) {
-                if (System.nanoTime() - untilNanos > 0) {
-                    return;
-                }
+                Path file = files.file(log.name());
                 try {
-                    if (!Files.exists(files.file(log.name()))) {
-                        copy(log);
+                    // The size limit has deleted it at once, and the next ones are older.
+                    if (!Files.exists(file) && copy(log) && !Files.exists(file)) {
+                        return;
                     }
+                    failures = 0;
                 } catch (IOException | ExecutionException failed) {
                     LOG.warn(
                             "a log of job {} was not saved: {}", log.worker().jobId(), "" + failed);
+                    if (++failures == MAX_FAILURES_IN_A_ROW) {
+                        return;
+                    }
                 }
             }
         } catch (InterruptedException closed) {
@@ -148,13 +142,14 @@ public final class SavedLogs {
         }
     }
 
-    private void copy(Ended log) throws IOException, ExecutionException, InterruptedException {
+    /// {@return whether the node had the log}
+    private boolean copy(Ended log) throws IOException, ExecutionException, InterruptedException {
         Worker of = log.worker();
         LogPiece head =
                 agents.piece(log.nodeId(), of.jobId(), of.epoch(), of.rank(), -MAX_LOG_BYTES, 1)
                         .get();
         if (!head.known()) {
-            return;
+            return false;
         }
         files.add(
                 log.name(),
@@ -169,6 +164,7 @@ public final class SavedLogs {
                         throw new IOException(unanswered.getCause());
                     }
                 });
+        return true;
     }
 
     private void copyLines(Ended log, LogPiece head, DataOutputStream out)

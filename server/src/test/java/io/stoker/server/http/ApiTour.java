@@ -100,6 +100,7 @@ final class ApiTour {
                 POST /api/v1/jobs/18/update {'time':'1h','priority':'low'} => /spec/time
                 POST /api/v1/jobs/18/update {'queue':'team'}
                 GET /api/v1/curves
+                GET /api/v1/saved-logs
                 GET /api/v1/history
                 POST /api/v1/jobs/1/console
                 POST /api/v1/consoles/1 {"text": "ls"}

@@ -10,9 +10,11 @@ import io.stoker.protocol.files.UploadStore;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.api.HttpFaces;
+import io.stoker.server.api.log.SavedLogPeers;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.metrics.Metrics;
+import io.stoker.server.pool.SavedLogFiles;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.net.URI;
@@ -67,7 +69,9 @@ public final class TestServer implements AutoCloseable {
                                             data.resolve("uploads"),
                                             UploadStore.Limits.DEFAULT,
                                             Optional::empty)),
-                            List.of());
+                            List.of(
+                                    SavedLogPeers.route(
+                                            new SavedLogFiles(data.resolve("saved-logs")))));
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }

@@ -3,13 +3,17 @@ package io.stoker.rules;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.server.api.HttpFaces;
+import io.stoker.server.api.explain.WhatIfRunner;
+import io.stoker.server.api.log.SavedLogPeers;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.metrics.Metrics;
+import io.stoker.server.pool.SavedLogFiles;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,7 +88,16 @@ final class HttpApiPage {
                 Metrics metrics = Metrics.of(shell, "0");
                 HttpFaces server =
                         HttpFaces.start(
-                                HttpConfig.loopback(0, "0"), shell, Optional.empty(), metrics)) {
+                                HttpConfig.loopback(0, "0"),
+                                shell,
+                                Optional.empty(),
+                                metrics,
+                                WhatIfRunner.NONE,
+                                Optional.empty(),
+                                List.of(
+                                        SavedLogPeers.route(
+                                                new SavedLogFiles(
+                                                        Path.of("target/no-saved-logs")))))) {
             URI uri = URI.create("http://127.0.0.1:" + server.port() + path);
             try (InputStream in = uri.toURL().openStream()) {
                 return new JsonMapper().readTree(in);

@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,8 +48,14 @@ public final class SavedLogPeers implements AutoCloseable {
     private final OtherControllers others;
     private final Thread sender = Thread.ofVirtual().name("stoker-saved-logs").unstarted(this::run);
 
-    /// By controller: [SavedLogFiles#additions] when it last had all logs. The sender owns this.
-    private final Map<JournalMember, Long> sent = new HashMap<>();
+    /// By controller: [SavedLogFiles#additions] when it last had all logs.
+    private final Map<JournalMember, Long> sent = new ConcurrentHashMap<>();
+
+    /// One thread for each controller, so that one which hangs delays no other. The sender owns
+    /// this.
+    private final Map<JournalMember, Thread> transfers = new HashMap<>();
+
+    private final Set<JournalMember> failing = ConcurrentHashMap.newKeySet();
 
     private SavedLogPeers(SavedLogFiles files, Controller controller, OtherControllers others) {
         this.files = files;
@@ -62,12 +70,12 @@ public final class SavedLogPeers implements AutoCloseable {
         return peers;
     }
 
-    public Route route() {
+    public static Route route(SavedLogFiles files) {
         return Route.get(
                         PATH,
                         "cluster",
                         "With `Upgrade: stoker-tunnel`: receives another controller's saved logs",
-                        this::receive)
+                        request -> receive(files, request))
                 .needs(AccessRole.SUBMITTER)
                 .from(Route.Source.SELF);
     }
@@ -80,25 +88,29 @@ public final class SavedLogPeers implements AutoCloseable {
                     // A controller may have joined again with an empty directory.
                     sent.clear();
                 }
+                transfers.values().removeIf(one -> !one.isAlive());
                 Members members = controller.members();
                 if (!files.isEmpty() && members.several()) {
                     members.status().members().stream()
                             .map(JournalStatus.Seen::member)
                             .filter(one -> !one.name().equals(members.self()))
                             .filter(one -> !one.http().isEmpty())
-                            .forEach(this::update);
+                            .filter(one -> sent.getOrDefault(one, -1L) != files.additions())
+                            .forEach(this::startTransfer);
                 }
             }
         } catch (InterruptedException closed) {
             // The next start offers all logs again.
+            transfers.values().forEach(Thread::interrupt);
         }
+    }
+
+    private void startTransfer(JournalMember other) {
+        transfers.computeIfAbsent(other, _ -> Thread.startVirtualThread(() -> update(other)));
     }
 
     private void update(JournalMember other) {
         long additions = files.additions();
-        if (sent.getOrDefault(other, -1L) == additions) {
-            return;
-        }
         String token = LocalTokens.ofController(controller.views().access(), controller.now());
         try (Frames frames = Frames.over(others.tunnel(PATH, token, other))) {
             frames.closeAfter(MAX_TRANSFER);
@@ -107,8 +119,14 @@ public final class SavedLogPeers implements AutoCloseable {
                 offer(names, frames);
             }
             sent.put(other, additions);
+            failing.remove(other);
         } catch (IOException | RuntimeException failed) {
-            LOG.debug("controller {} did not take saved logs: {}", other.name(), "" + failed);
+            if (failing.add(other)) {
+                LOG.warn(
+                        "controller {} did not take the saved logs, and is asked again: {}",
+                        other.name(),
+                        "" + failed);
+            }
         }
     }
 
@@ -134,14 +152,14 @@ public final class SavedLogPeers implements AutoCloseable {
         }
     }
 
-    private Reply receive(Request request) {
+    private static Reply receive(SavedLogFiles files, Request request) {
         TunnelRoutes.requireUpgrade(request);
         LocalTokens.requireController(request.caller(), "store saved logs");
         return new Reply.Served(other -> {
             try (Frames frames = Frames.over(other)) {
                 frames.closeAfter(MAX_TRANSFER);
                 while (true) {
-                    takeOffer(frames);
+                    takeOffer(files, frames);
                 }
             } catch (IOException | IllegalArgumentException ended) {
                 // The sender closes the tunnel when it is done, and otherwise offers again.
@@ -149,7 +167,7 @@ public final class SavedLogPeers implements AutoCloseable {
         });
     }
 
-    private void takeOffer(Frames frames) throws IOException {
+    private static void takeOffer(SavedLogFiles files, Frames frames) throws IOException {
         frames.write(
                 Frames.Type.READY,
                 ChunkSender.expect(frames, Frames.Type.START).words().stream()
