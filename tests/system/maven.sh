@@ -28,7 +28,7 @@ if (($#)); then
 fi
 
 surefire=(ReportTest MigProfileTest SuggestionsTest RecordJsonTest HalfLifeTest SettingsCodecTest EncryptionKeysTest
-  ClusterStateTest AgreedClockTest ImageNameTest JobDetailsTest FeatureLevelApiTest LinearizabilityTest SpansTest
+  ClusterStateTest AgreedClockTest ImageNameTest JobDetailsTest SavedLogFilesTest LinearizabilityTest SpansTest
   IdRewriterTest NominatedNodeTest ConsoleLayoutTest PrefixReplayTest VersionTest)
 failsafe=(SuitesTest ReclaimRuleTest RandomHistoriesTest FirstReleaseTest LeaseGuardTest FailingCommandIT BugBankTest
   StokerClientIT DelayingProxyIT)
