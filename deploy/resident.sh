@@ -81,7 +81,7 @@ resident_start() (
     ((others < 4)) || exit
     read -rt 60 _ < <(
         # An inherited pipe or lock would stay open. The folder as standard input makes a read of it fail.
-        cd "$folder" && exec <. || exit
+        cd "$folder" && exec <. 2>errors.log || exit
         for file in "/proc/$BASHPID/fd"/*; do
             descriptor=${file##*/}
             ((descriptor < 3)) || exec {descriptor}>&-
@@ -134,7 +134,7 @@ resident_exchange() {
         kill "${copies[@]}" 2>/dev/null
         [ -z "$signal" ] || exit $((128 + signal))
         ((timeouts < 2)) || { how="stopped answering" && rm -f "$address"; }
-        fail "the resident process $how during this command, which may or may not have taken effect."
+        fail "the resident process $how during this command, which may or may not have taken effect. Its logs are in $folder."
     fi
     [ -z "${copies[0]:-}" ] || kill "${copies[0]}" 2>/dev/null
     for descriptor in "${!copies[@]}"; do

@@ -109,6 +109,7 @@ def passes(check: Callable[[], None]) -> bool:
     except (AssertionError, subprocess.TimeoutExpired):
         traceback.print_exc()
         print(attempt("root", "journalctl -n 20 --no-pager -u 'stoker-*' -u ssh").stdout, api("events?limit=8"))
+        print(attempt("root", "pgrep -af ' resident ' | cut -c-20; head -n 80 /tmp/stoker-resident-*/*.log").stdout)
         return False
     return True
 
