@@ -13,6 +13,8 @@ from machine import api, attempt, is_in, run, submit, succeeds, until
 
 def install() -> None:
     run("root", "STOKER_TRAIN=no dpkg --force-unsafe-io -i /mnt/stoker.deb; cp /mnt/*.aot /opt/stoker/current/")
+    # Under emulation, Java with C2 crashes at the entries of methods. The daemons run without C2 too.
+    run("root", "sed -i --follow-symlinks 's/TieredStopAtLevel=4/TieredStopAtLevel=1/' /opt/stoker/bin/stoker")
     run("root", "sed -i 's/^gpus: 0/gpus: 8/' /etc/stoker/agent.yaml; echo 'privateTmp: true' >>/etc/stoker/agent.yaml")
     until("the homes can be mounted", succeeds("ada", "true"))
     assert attempt("root", "ls /home/ada").returncode != 0, "root is not squashed"
@@ -109,7 +111,7 @@ def passes(check: Callable[[], None]) -> bool:
     except (AssertionError, subprocess.TimeoutExpired):
         traceback.print_exc()
         print(attempt("root", "journalctl -n 20 --no-pager -u 'stoker-*' -u ssh").stdout, api("events?limit=8"))
-        print(attempt("root", "pgrep -af ' resident ' | cut -c-20; head -n 80 /tmp/stoker-resident-*/*.log").stdout)
+        print(attempt("root", "head -n 40 /tmp/stoker-resident-*/*.log").stdout)
         return False
     return True
 
